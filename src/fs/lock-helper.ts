@@ -12,6 +12,7 @@ import { spawn, type ChildProcess } from 'node:child_process';
 import type { Socket } from 'node:net';
 import { fileURLToPath } from 'node:url';
 import { FlockstepError, boundedText, isFlockstepError, messageOf } from '../errors.ts';
+import { helperEnvironment } from '../protocol/helper-environment.ts';
 import { lineSplitter } from './line-splitter.ts';
 import {
   errorOf,
@@ -97,6 +98,7 @@ export class LockHelper {
     const child = spawn(process.execPath, [PROGRAM, options.root], {
       // A signal to the master's group, as from a terminal, is the master's to obey.
       detached: true,
+      env: helperEnvironment(process.env).given,
       stdio: ['pipe', 'pipe', 'ignore', 'pipe'],
     });
     this.#child = child;

@@ -4,6 +4,7 @@
  */
 import { spawn, type ChildProcess } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
+import { helperEnvironment } from '../protocol/helper-environment.ts';
 
 const HOST_PROGRAM = fileURLToPath(new URL('./host.js', import.meta.url));
 
@@ -14,6 +15,7 @@ const HOST_PROGRAM = fileURLToPath(new URL('./host.js', import.meta.url));
 export const startHostProcess = (program = HOST_PROGRAM): ChildProcess =>
   spawn(process.execPath, [program], {
     detached: true,
+    env: helperEnvironment(process.env).given,
     stdio: ['ignore', 'ignore', 'pipe', 'pipe'],
   });
 

@@ -28,6 +28,7 @@ import {
   answerToRefused,
   parseToHost,
   refusedResult,
+  type FromHost,
   type ToHost,
   type WorkerAssign,
   type WorkerStarted,
@@ -42,6 +43,8 @@ export interface HostConfiguration {
   readonly logPath: string;
   /** Environment mark of every process started here. */
   readonly mark: string;
+  /** Variables for the commands that the host itself was started without. */
+  readonly withheld?: Readonly<Record<string, string>>;
   readonly killGraceMs: number;
   /** Kept of each output stream of one execution. */
   readonly outputBytesMax: number;
@@ -58,7 +61,11 @@ export type StartBy = 'both' | 'host' | 'starter';
 /** How often the output of a long-running command reaches the log. */
 const LOG_FLUSH_MS = 250;
 const DESCRIPTOR = 3;
+/** What waits behind a command that runs for so long is given back: another worker may be free. */
 const AHEAD_MS_MAX = 50;
+/** A worker with so many commands before it need not wake the master yet. */
+const STOCKED = 3;
+const STOCKED_MS = 15;
 /** After the last KILL until each command has been seen to end. */
 const ENDED_MS_MAX = 2_000;
 
@@ -70,8 +77,10 @@ class Worker {
   lease = '';
   run: CommandRun | null = null;
   output: CommandOutput | null = null;
-  /** What begins when the present command has ended: one, and for moments two. */
+  /** What begins when the present command has ended (places.ts). */
   readonly next: WorkerAssign[] = [];
+  /** Runs from the start of each command while others wait. */
+  nextTimer: NodeJS.Timeout | undefined;
   readonly number: number;
   stdout: CapturePipe;
   stderr: CapturePipe;
@@ -96,7 +105,10 @@ class Host {
   constructor(configuration: HostConfiguration, socket: Socket) {
     this.configuration = configuration;
     // Read once: enumerating process.env costs more than a quick command's bookkeeping.
-    const environment = markedEnvironment(process.env, configuration.mark);
+    const environment = markedEnvironment(
+      { ...process.env, ...configuration.withheld },
+      configuration.mark,
+    );
     this.starter = new Starter(environment, configuration.mark, startHere(environment));
     this.start = this.starter.start;
     this.outbox = new Outbox(socket);
@@ -144,7 +156,7 @@ class Host {
         return this.stop(message.worker, message.token);
       case 'flockstep-worker-kill-v1':
         for (const worker of this.workers) {
-          for (const next of [...worker.next]) this.giveBack(worker, next);
+          this.giveBack(worker);
           worker.run?.terminate(message.graceMs);
         }
         return;
@@ -169,7 +181,8 @@ class Host {
     const lease = `${item} ${token}`;
     if (message.isAhead === true && worker?.phase === 'running') {
       worker.next.push(message);
-      return void setTimeout(() => this.giveBack(worker, message), AHEAD_MS_MAX);
+      worker.nextTimer ??= setTimeout(() => this.giveBack(worker), AHEAD_MS_MAX);
+      return;
     }
     if (worker === undefined || worker.phase !== 'idle' || this.vanished) {
       const reason = `ASSIGN for worker ${message.worker}, which is not idle`;
@@ -180,6 +193,7 @@ class Host {
     }
     worker.phase = 'running';
     worker.lease = lease;
+    worker.nextTimer?.refresh();
     const log = this.log.append.bind(this.log);
     const output = new CommandOutput({
       bytesMax: this.configuration.outputBytesMax,
@@ -221,20 +235,23 @@ class Host {
       },
       timeoutMs: message.timeoutMs,
       killGraceMs: this.configuration.killGraceMs,
-      onStart: (pid) => void setImmediate(() => this.follow(worker, { item, token, pid })),
+      onStart: (pid) => queueMicrotask(() => this.follow(worker, { item, token, pid })),
       onEnd: (end) => void this.finish(worker, message, output, startedAtUnixMs, end),
     });
   }
 
-  /** It has waited too long: another worker may be free. */
-  private giveBack(worker: Worker, next: WorkerAssign): void {
-    const index = worker.next.indexOf(next);
-    if (index < 0) return;
-    worker.next.splice(index, 1);
-    const { item, token } = next;
-    const released = { released: true, startError: null } as const;
-    const nothing = refusedResult({ worker: worker.number, item, token }, 'not begun');
-    this.outbox.send({ ...nothing, ...released });
+  private giveBack(worker: Worker): void {
+    clearTimeout(worker.nextTimer);
+    worker.nextTimer = undefined;
+    for (const { item, token } of worker.next.splice(0)) {
+      const nothing = refusedResult({ worker: worker.number, item, token }, 'not begun');
+      this.outbox.send({ ...nothing, released: true, startError: null });
+    }
+  }
+
+  private tell(worker: Worker, message: FromHost): void {
+    if (worker.next.length >= STOCKED) this.outbox.sendLater(message, STOCKED_MS);
+    else this.outbox.send(message);
   }
 
   /** Not for a command whose end was told together with its start. */
@@ -242,7 +259,7 @@ class Host {
     if (worker.run === null) return;
     worker.stdout.listen();
     worker.stderr.listen();
-    this.outbox.send({
+    this.tell(worker, {
       schema: 'flockstep-worker-started-v1',
       worker: worker.number,
       ...started,
@@ -276,7 +293,7 @@ class Host {
       stdout: logged('stdout'),
       stderr: logged('stderr'),
     });
-    this.outbox.send({
+    this.tell(worker, {
       schema: 'flockstep-worker-result-v1',
       ...common,
       ...ending,
@@ -340,7 +357,7 @@ class Host {
     while (this.workers.some(({ run }) => run !== null) && performance.now() < untilMs)
       await new Promise((resolve) => setTimeout(resolve, 10));
     killMarked(this.configuration.mark);
-    await this.log.close();
+    await Promise.all([this.log.close(), this.starter.collected()]);
   }
 }
 

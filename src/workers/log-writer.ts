@@ -5,7 +5,7 @@
  * failed append the next line starts on a line of its own. A failure never stops a command: it is
  * told once per errno, and what could not be written is lost and counted. Not guaranteed:
  * durability; a log is for people, and no result rests on it. When the process is killed, up to
- * GATHER_MS of lines go with it.
+ * BETWEEN_MS of lines go with it.
  */
 import { close, constants, mkdirSync, open, write } from 'node:fs';
 import { dirname } from 'node:path';
@@ -26,6 +26,8 @@ const BATCH_BYTES = 1024 * 1024;
 
 /** Lines wait so long for others: a write for each costs more than a quick command's bookkeeping. */
 const GATHER_MS = 100;
+/** Between two writes, each of which may be requests to a file server. */
+const BETWEEN_MS = 1_000;
 
 export class LogWriter {
   lostRecords = 0;
@@ -35,6 +37,7 @@ export class LogWriter {
   private readonly lines: string[] = [];
   private backlogBytes = 0;
   private descriptor: number | null = null;
+  private writtenAtMs = Number.NEGATIVE_INFINITY;
   private torn = false;
   private writing: Promise<void> | null = null;
   private waiting: (() => void)[] = [];
@@ -78,7 +81,10 @@ export class LogWriter {
 
   private async writeAll(): Promise<void> {
     await new Promise<void>((resolve) => {
-      const timer = setTimeout(resolve, GATHER_MS);
+      const timer = setTimeout(
+        resolve,
+        Math.max(GATHER_MS, this.writtenAtMs + BETWEEN_MS - performance.now()),
+      );
       this.stopGathering = () => {
         clearTimeout(timer);
         resolve();
@@ -99,6 +105,7 @@ export class LogWriter {
       this.backlogBytes -= batchBytes;
       if (!this.behind) for (const goOn of this.waiting.splice(0)) goOn();
     }
+    this.writtenAtMs = performance.now();
     this.writing = null;
   }
 

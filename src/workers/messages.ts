@@ -157,6 +157,8 @@ export class LineSplitter {
 /** Sends messages; those of one turn in one write. */
 export class Outbox {
   private lines: string[] = [];
+  private isDue = false;
+  private timer: NodeJS.Timeout | undefined;
   private readonly stream: Writable;
 
   constructor(stream: Writable) {
@@ -165,10 +167,22 @@ export class Outbox {
 
   send(message: ToHost | FromHost): void {
     this.lines.push(JSON.stringify(message));
-    if (this.lines.length === 1) setImmediate(() => this.flush());
+    if (this.isDue) return;
+    this.isDue = true;
+    setImmediate(() => this.flush());
+  }
+
+  /** With the next message that is sent, or after `waitMs`. */
+  sendLater(message: FromHost, waitMs: number): void {
+    this.lines.push(JSON.stringify(message));
+    this.timer ??= setTimeout(() => this.flush(), waitMs);
   }
 
   flush(): void {
+    this.isDue = false;
+    clearTimeout(this.timer);
+    this.timer = undefined;
+    if (this.lines.length === 0) return;
     if (this.lines.length === 0) return;
     const text = `${this.lines.join('\n')}\n`;
     this.lines = [];

@@ -1,25 +1,23 @@
 /**
- * Two places for each worker of the host: one for the command that runs, and, while commands are quick, one
- * for the next, which begins without a word from the master. Both are workers to whoever gives out work.
+ * Places for each worker of the host: one for the command that runs, and, while commands are quick, some for
+ * the next ones, which begin without a word from the master. All are workers to whoever gives out work.
  *
  * Guarantee: a worker that runs nothing has one free place, whatever commands take. What waits behind a
  * command that takes long after all is given back by the host.
  */
 
-/** Commands of this average length have gone before the master has said what comes next. */
-const QUICK_MS = 25;
-
-type State = 'free' | 'offered' | 'taken';
+/** Commands for so long wait behind the one that runs: then master and host speak of many at a time. */
+const AHEAD_MS = 25;
+const PLACES_MAX = 16;
 
 export class Places {
   private readonly size: number;
-  /** By place: workers 1 to `size`, and the second place of each behind them. */
-  private readonly states: State[];
+  /** Those that are not free. Worker w has the places w, w + size, w + 2 size … */
+  private readonly used = new Map<number, 'offered' | 'taken'>();
   private averageMs = 1_000;
 
   constructor(size: number) {
     this.size = size;
-    this.states = Array.from({ length: 2 * size }, () => 'free');
   }
 
   workerOf(place: number): number {
@@ -27,28 +25,29 @@ export class Places {
   }
 
   isOffered(place: number): boolean {
-    return this.states[place - 1] === 'offered';
+    return this.used.get(place) === 'offered';
   }
 
   take(place: number): void {
-    this.states[place - 1] = 'taken';
+    this.used.set(place, 'taken');
   }
 
   leave(place: number, durationMs: number | null): void {
-    this.states[place - 1] = 'free';
+    this.used.delete(place);
     // Given back: the command before it takes long.
-    if (durationMs === null) this.averageMs = 1_000;
+    if (durationMs === null) this.averageMs = Math.max(this.averageMs, 4 * AHEAD_MS);
     else this.averageMs += (durationMs - this.averageMs) / 8;
   }
 
-  /** The place of this worker that may be given work now, and was not told to be. */
+  /** A place of this worker that may be given work now, and was not told to be. */
   offer(worker: number): number | null {
-    const places = [worker, worker + this.size];
-    const used = places.filter((place) => this.states[place - 1] !== 'free').length;
-    if (used >= (this.averageMs < QUICK_MS ? 2 : 1)) return null;
-    const place = places.find((each) => this.states[each - 1] === 'free');
-    if (place === undefined) return null;
-    this.states[place - 1] = 'offered';
+    const free: number[] = [];
+    for (let place = worker; place <= PLACES_MAX * this.size; place += this.size)
+      if (!this.used.has(place)) free.push(place);
+    const [place] = free;
+    const used = PLACES_MAX - free.length;
+    if (place === undefined || used * this.averageMs >= AHEAD_MS) return null;
+    this.used.set(place, 'offered');
     return place;
   }
 }

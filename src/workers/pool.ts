@@ -22,6 +22,7 @@ import {
   type ShutdownState,
   type ShutdownStep,
 } from '../protocol/shutdown.ts';
+import { helperEnvironment } from '../protocol/helper-environment.ts';
 import { STREAM_BYTES_MAX_DEFAULT } from '../protocol/limits.ts';
 import type {
   Assignment,
@@ -164,7 +165,11 @@ export class HostedWorkerPool implements WorkerPool {
       ...(assignment.spool === undefined ? {} : { spool: { ...assignment.spool } }),
       ...(isAhead ? { isAhead } : {}),
     });
-    this.offer(worker);
+    // Before the master's next file call, which may hang for longer than the lease lives.
+    queueMicrotask(() => {
+      this.outbox?.flush();
+      this.offer(worker);
+    });
   }
 
   private offer(worker: number): void {
@@ -235,6 +240,7 @@ export class HostedWorkerPool implements WorkerPool {
       workers: this.size,
       logPath: this.options.logPath,
       mark: this.mark,
+      withheld: helperEnvironment(process.env).withheld,
       killGraceMs: this.options.killGraceMs,
       outputBytesMax: this.options.outputBytesMax,
       startBy: this.options.startBy,
@@ -306,11 +312,17 @@ export class HostedWorkerPool implements WorkerPool {
     return [...this.given.keys()].some((place) => this.places.workerOf(place) === worker);
   }
 
+  /** Mostly among the first: those were given first. */
+  private placeOf({ item, token }: CommandResult): number | undefined {
+    for (const [place, given] of this.given)
+      if (given.item === item && given.token === token) return place;
+    return undefined;
+  }
+
   private deliver(result: CommandResult): void {
     const { worker, item, token } = result;
     this.groups.delete(`${item} ${token}`);
-    const [place = worker] =
-      [...this.given].find((entry) => entry[1].item === item && entry[1].token === token) ?? [];
+    const place = this.placeOf(result) ?? worker;
     this.given.delete(place);
     this.places.leave(place, result.released === true ? null : result.durationMs);
     const draining = this.shutdownState !== null;

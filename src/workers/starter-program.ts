@@ -15,7 +15,7 @@
  * library leaves 32 and 33 ignored, which are its own.)
  */
 export const STARTER_PROGRAM = `
-import posix, select, _signal as s
+import posix, select, time, _signal as s
 
 TOLD_MS = 5
 
@@ -55,7 +55,11 @@ def start(number, stdout, stderr, count, file, *fields):
         told.append('failed %d' % number)
         return tell()
     running[pid] = number
-    told.append('started %d %d' % (number, pid))
+    untold[pid] = time.monotonic() + TOLD_MS / 1000
+
+def announce(pid):
+    if untold.pop(pid, None):
+        told.append('started %d %d' % (running[pid], pid))
 
 def collect():
     while running:
@@ -69,6 +73,7 @@ def collect():
             left = 0
         except PermissionError:
             pass
+        announce(pid)
         told.append('ended %d %d %d' % (running.pop(pid), status, left))
     tell()
 
@@ -78,7 +83,7 @@ def tell():
     while text:
         text = text[posix.write(1, text):]
 
-common, running, told = {}, {}, []
+common, running, untold, told = {}, {}, {}, []
 woken, waker = posix.pipe()
 posix.set_blocking(waker, False)
 s.set_wakeup_fd(waker, warn_on_full_buffer=False)
@@ -87,8 +92,11 @@ poll.register(0, select.POLLIN)
 poll.register(woken, select.POLLIN)
 act, data = begin, b''
 while True:
-    events = poll.poll(TOLD_MS if told else None)
-    if not events:
+    events = poll.poll(TOLD_MS if untold else None)
+    now = time.monotonic()
+    for pid in [pid for pid, due in untold.items() if due <= now]:
+        announce(pid)
+    if told:
         tell()
     for descriptor, _ in events:
         if descriptor == woken:

@@ -16,6 +16,7 @@ import { closeSync, openSync, readSync } from 'node:fs';
 import { constants } from 'node:os';
 import { delimiter, isAbsolute, join } from 'node:path';
 import type { Writable } from 'node:stream';
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { CapturePipe } from './capture-pipe.ts';
 import { locateProgram } from './command.ts';
 import { LineSplitter } from './messages.ts';
@@ -25,6 +26,7 @@ import { STARTER_PROGRAM } from './starter-program.ts';
 
 /** A child caught between fork and exec carries its own environment only a moment later. */
 const EXEC_MS_MAX = 100;
+const COLLECT_MS_MAX = 500;
 
 interface Command {
   readonly request: StartRequest;
@@ -38,6 +40,7 @@ export class Starter {
   private readonly mark: string;
   private readonly startHere: Start;
   private requests: Writable | null = null;
+  private ended: Promise<unknown> = Promise.resolve();
   private isReady = false;
   private count = 0;
   private readonly commands = new Map<number, Command>();
@@ -59,6 +62,7 @@ export class Starter {
       stdio: ['pipe', 'pipe', 'ignore'],
     });
     this.requests = starter.stdin;
+    this.ended = new Promise((resolve) => starter.on('close', resolve));
     await new Promise<void>((resolve) => {
       const splitter = new LineSplitter((line) => {
         if (line === 'ready') {
@@ -77,6 +81,11 @@ export class Starter {
       starter.stdin.on('error', () => {});
       this.ask([pipe.path, ...variables(this.common)]);
     });
+  }
+
+  /** Once it was killed: `time` and batch systems count the processor time of its commands only if it is waited for. */
+  async collected(): Promise<void> {
+    await Promise.race([this.ended, sleep(COLLECT_MS_MAX)]);
   }
 
   readonly start: Start = (request, events) => {

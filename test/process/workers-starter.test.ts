@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 import type { CommandResult } from '../../src/ports/workers.ts';
 import {
+  SEED,
   killAllWith,
   processesWith,
   shell,
@@ -157,4 +158,21 @@ test('the starter ends with its host, and comes only after a first command', asy
   process.kill(bench.pool.hostPid ?? 0, 'SIGKILL');
   await until(() => bench.deaths.length > 0, 'the host is gone');
   await until(() => !processesWith('posix_spawn').includes(starter), 'the starter is gone');
+});
+
+test('commands get the certificates that the worker host was started without', async (t) => {
+  setVariable(t, 'NODE_EXTRA_CA_CERTS', '/some/certificates');
+  const bench = await startPool(t);
+  assert.equal(out(await bench.run(['printenv', 'NODE_EXTRA_CA_CERTS'])), '/some/certificates\n');
+});
+
+test('the processor time of commands counts for whoever waits for the master', async (t) => {
+  // Field cutime, in hundredths of a second.
+  const counted = (): number =>
+    Number(readFileSync('/proc/self/stat', 'latin1').split(') ')[1]?.split(' ')[13]);
+  const bench = await startPool(t, { startBy: 'starter' });
+  const before = counted();
+  await bench.run(shell('ulimit -c 0; ulimit -t 1; while :; do :; done'));
+  await bench.pool.shutdown({ seed: SEED, graceMs: 10_000 });
+  assert.ok(counted() - before >= 80, `${counted() - before} hundredths`);
 });

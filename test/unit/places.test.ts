@@ -1,4 +1,4 @@
-/** Workers and their second places: who may be given work, and when. */
+/** Workers and their places: who may be given work, and when. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Places } from '../../src/workers/places.ts';
@@ -10,7 +10,7 @@ const busy = (): { places: Places; first: number } => {
   return { places, first };
 };
 
-test('a worker has one place, and a second one while commands are quick', () => {
+test('a worker has one place, and more while commands are quick', () => {
   const { places, first } = busy();
   assert.equal(first, 1);
   assert.equal(places.offer(1), null, 'nothing is known of the commands');
@@ -23,7 +23,11 @@ test('a worker has one place, and a second one while commands are quick', () => 
   assert.equal(places.offer(1), 1);
   assert.equal(places.offer(1), 3);
   assert.equal(places.workerOf(3), 1);
-  assert.equal(places.offer(1), null);
+  // Commands count as 5 ms by now: five fill the time for which some are kept waiting.
+  assert.deepEqual(
+    [1, 2, 3, 4].map(() => places.offer(1)),
+    [5, 7, 9, null],
+  );
   assert.equal(places.offer(2), 2);
 });
 
