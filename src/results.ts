@@ -270,7 +270,8 @@ const placeOf = ({ parameters }: ItemResult): number => {
   return Number.isNaN(place) ? Infinity : place;
 };
 
-const byName = new Intl.Collator('en', { numeric: true });
+/** Made when it is first needed: that takes a good part of a short run. */
+let byName: Intl.Collator | undefined;
 
 /** In the order of the inputs; those that have no place among them come last, by name. */
 const inOrder = (results: readonly ItemResult[]): ItemResult[] =>
@@ -278,7 +279,10 @@ const inOrder = (results: readonly ItemResult[]): ItemResult[] =>
     .map((result) => ({ result, place: placeOf(result) }))
     .toSorted((a, b) =>
       a.place === b.place
-        ? byName.compare(a.result.name ?? '', b.result.name ?? '')
+        ? (byName ??= new Intl.Collator('en', { numeric: true })).compare(
+            a.result.name ?? '',
+            b.result.name ?? '',
+          )
         : a.place - b.place,
     )
     .map(({ result }) => result);

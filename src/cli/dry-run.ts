@@ -1,20 +1,19 @@
 /** `--dry-run`: the first commands as they would run, and how many items there are. */
-import { previewHost } from '../host.ts';
+import { previewHost, type HostOptions } from '../host.ts';
 import { printable } from '../observe/text.ts';
 import { silentLog, type Log } from '../ports/log.ts';
 import { expandCommand, shellLine } from '../protocol/command.ts';
 import { printData, printWords } from './output.ts';
-import { hostOptions } from './run.ts';
 import type { Settings } from './settings.ts';
 
 const COMMANDS_SHOWN = 10;
 
 /** The exit status is 1 where inputs are refused, as that of the run would be. */
-export const dryRun = async (settings: Settings): Promise<number> => {
+export const dryRun = async (settings: Settings, host: HostOptions): Promise<number> => {
   const { master, quiet } = settings;
   const say = (text: string): Promise<void> => printWords(`flockstep: ${printable(text)}\n`);
   const log: Log = { ...silentLog, info: (_, text) => void (quiet || say(text)) };
-  const found = await previewHost(hostOptions(settings, log), master, COMMANDS_SHOWN);
+  const found = await previewHost({ ...host, log }, master, COMMANDS_SHOWN);
   const { items, first, refused } = found;
   for (const values of first)
     await printData(`${shellLine(expandCommand(master.command, values))}\n`);

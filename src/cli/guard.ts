@@ -17,7 +17,7 @@ const SILENCE_MS_MIN = 20_000;
 const SILENCE_MARGIN_MS = 2_000;
 /** Calls that were begun may still end. */
 const EXIT_MS = 2_000;
-const EXIT_POLL_MS = 50;
+const EXIT_POLL_MS = 2;
 
 export interface Guard {
   /** The thread has begun to count: it needs the event loop until then. */

@@ -20,6 +20,7 @@ import {
   textReport,
   type TextContext,
 } from '../observe/text.ts';
+import { dryRun } from './dry-run.ts';
 import { equipped } from './equip.ts';
 import { FiguresTeller } from './figures.ts';
 import type { FlagValues } from './flags.ts';
@@ -297,10 +298,7 @@ export const runOrMaster = async (parsed: Parsed): Promise<number> => {
   };
   const place = { processors, launched };
   const { settings, told } = equipped(settingsOf(parsed, launched, host), parsed.values, place);
-  if (parsed.values['dry-run'] === true) {
-    const { dryRun } = await import('./dry-run.ts');
-    return dryRun(settings);
-  }
+  if (parsed.values['dry-run'] === true) return dryRun(settings, hostOptions(settings, silentLog));
   const isFirst = settings.parent === null && (settings.master.rank ?? 0) === 0;
   if (told !== '' && isFirst && !settings.quiet) await printWords(`flockstep: ${told}\n`);
   // Whoever started this process has counted it.

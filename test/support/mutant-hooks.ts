@@ -8,8 +8,8 @@ export const initialize = (given: readonly Edit[]): void => {
   edits = given;
 };
 
-/** One file that holds all modules of a master (src/bundle.mjs), with quotes and indentation of its own. */
-const BUNDLE = /\/dist\/src\/cli\/start\.js$/;
+/** Files that hold many modules of a master (src/bundle.mjs), with quotes and indentation of their own. */
+const BUNDLE = /\/dist\/src\/cli\/answer(-run)?\.js$/;
 
 const patternOf = (find: string): RegExp => {
   const text = find.replaceAll(/[$()*+.?[\\\]^{|}]/g, String.raw`\$&`);
@@ -18,11 +18,13 @@ const patternOf = (find: string): RegExp => {
 
 export const load: LoadHook = async (url, context, next) => {
   const loaded = await next(url, context);
-  const isIn = ({ file }: Edit): boolean =>
-    BUNDLE.test(url) ? !file.startsWith('src/sim/') : url.endsWith(`/dist/${file}`);
-  const own = edits.filter(isIn);
-  if (own.length === 0) return loaded;
+  if (!url.includes('/dist/src/')) return loaded;
   let text = Buffer.from(loaded.source as Uint8Array).toString('utf8');
+  const isIn = ({ file }: Edit): boolean =>
+    BUNDLE.test(url)
+      ? text.includes(`\n// ${file.slice('src/'.length)}\n`)
+      : url.endsWith(`/dist/${file}`);
+  const own = edits.filter(isIn);
   for (const { file, find, put } of own) {
     const pattern = patternOf(find);
     const count = text.match(pattern)?.length ?? 0;
