@@ -12,6 +12,7 @@ import type { Report } from '../observe/report.ts';
 import type { Settings } from './settings.ts';
 
 const LIMIT_MS = 30_000;
+const LAST_WORDS_MS = 500;
 const SAID_CHARACTERS_MAX = 4_096;
 
 /** Why somebody is told. */
@@ -107,12 +108,15 @@ const runCommand = (
     child.stdin.end(text);
     child.once('error', (error) => end(messageOf(error)));
     child.once('exit', (status, signal) => {
-      // Its last words may still be on their way.
-      setImmediate(() => {
+      if (status === 0) return end('');
+      const tell = (): void => {
         const last = said.trimEnd().split('\n').at(-1) ?? '';
         const how = signal === null ? `ended with ${status}` : `was ended by ${signal}`;
-        end(status === 0 ? '' : `${how}${last === '' ? '' : `: ${last}`}`);
-      });
+        end(`${how}${last === '' ? '' : `: ${last}`}`);
+      };
+      // Its last words may still be on their way; a process that it left may hold the pipe for ever.
+      child.once('close', tell);
+      setTimeout(tell, LAST_WORDS_MS).unref();
     });
   });
 
