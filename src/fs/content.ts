@@ -12,6 +12,7 @@ import { dirname } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { errnoOf, storeError } from '../errors.ts';
+import { contentDigest } from '../protocol/content.ts';
 import { OWN_PATIENCE_MS } from '../protocol/limits.ts';
 import { createOwnFile, fsyncDescriptor, unlinkQuietly } from './durable.ts';
 import { throughMoments } from './moments.ts';
@@ -92,15 +93,19 @@ const readThrough = async (
   const status = fstatSync(descriptor);
   if (!status.isFile()) return { kind: 'not-a-file', text: 'is not a regular file' };
   if (status.size > maxBytes) return tooLarge(maxBytes);
-  const hash = createHash('sha256');
   let bytes = 0;
   if (sink === null && status.size < QUICK_BYTES) {
     // One byte less than the buffer: a short read proves the end of the file.
     bytes = readSync(descriptor, quickBuffer, 0, QUICK_BYTES, 0);
-    hash.update(quickBuffer.subarray(0, bytes));
     if (bytes < QUICK_BYTES)
-      return { kind: 'content', sha256: hash.digest('hex'), bytes, links: status.nlink };
+      return {
+        kind: 'content',
+        sha256: contentDigest(quickBuffer.subarray(0, bytes)),
+        bytes,
+        links: status.nlink,
+      };
   }
+  const hash = createHash('sha256').update(quickBuffer.subarray(0, bytes));
   const chunk = Buffer.allocUnsafe(CHUNK_BYTES);
   for (;;) {
     const { bytesRead } = await readAsync(descriptor, chunk, 0, CHUNK_BYTES, bytes);

@@ -42,6 +42,11 @@ export class GroupSync {
     this.root = root;
   }
 
+  /** Many files cost no more than one. */
+  get isWhole(): boolean {
+    return (this.syncsWhole ??= WHOLE_TYPES.has(mountOf(this.root).type));
+  }
+
   sync({ files, directories }: Unsynced): Promise<void> {
     for (const path of files) this.files.add(path);
     for (const path of directories) this.directories.add(path);
@@ -73,8 +78,7 @@ export class GroupSync {
 
   /** False where it means nothing, or the command `sync` can't do it. */
   private async syncWhole(): Promise<boolean> {
-    this.syncsWhole ??= WHOLE_TYPES.has(mountOf(this.root).type);
-    if (!this.syncsWhole) return false;
+    if (!this.isWhole) return false;
     try {
       await run('sync', ['-f', this.root], { env: { ...process.env, LC_ALL: 'C' } });
       return true;

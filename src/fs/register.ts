@@ -14,7 +14,7 @@ import { closeSync, constants, fsync, fsyncSync, ftruncateSync, unlinkSync } fro
 import { invariant } from '../assert.ts';
 import { storeError } from '../errors.ts';
 import type { RegisterWriter } from '../ports/directory.ts';
-import { REGISTER_TAIL_MODULUS } from '../protocol/limits.ts';
+import { REGISTER_PAGE_BYTES, REGISTER_TAIL_MODULUS } from '../protocol/limits.ts';
 import type { SyncMode } from './medium.ts';
 import { createOwnFile, writeAllAt } from './durable.ts';
 import { closeQuietly, openFresh } from './read.ts';
@@ -33,10 +33,14 @@ class RegisterFile implements RegisterWriter {
   /** Of a sync behind: told by the next write. */
   #late: Error | null = null;
   #hasFailed = false;
+  /** By line: all but its first page is padding in the file. */
+  readonly #isShort = [false, false];
+  readonly #padding: Buffer;
 
   constructor(path: string, capacity: number, syncMode: () => SyncMode, descriptor: number) {
     this.#path = path;
     this.#capacity = capacity;
+    this.#padding = Buffer.alloc(capacity, SPACE).subarray(REGISTER_PAGE_BYTES, -1);
     this.#syncMode = syncMode;
     this.#descriptor = descriptor;
   }
@@ -51,7 +55,7 @@ class RegisterFile implements RegisterWriter {
     );
     try {
       const descriptor = this.#openAgain(this.#descriptor);
-      writeAllAt(descriptor, line, (sequence % 2) * capacity);
+      writeAllAt(descriptor, this.#changing(line, sequence % 2), (sequence % 2) * capacity);
       const mode = this.#syncMode();
       if (mode !== 'none')
         ftruncateSync(descriptor, 2 * capacity + (sequence % REGISTER_TAIL_MODULUS));
@@ -63,8 +67,17 @@ class RegisterFile implements RegisterWriter {
       this.#hasFailed = false;
     } catch (error) {
       this.#hasFailed = true;
+      this.#isShort.fill(false);
       throw storeError('write register', this.#path, error);
     }
+  }
+
+  /** A heartbeat fits one page, however much room the line has for decisions and calls. */
+  #changing(line: Uint8Array, slot: number): Uint8Array {
+    const wasShort = this.#isShort[slot] === true;
+    const isShort = this.#padding.equals(line.subarray(REGISTER_PAGE_BYTES, -1));
+    this.#isShort[slot] = isShort;
+    return wasShort && isShort ? line.subarray(0, REGISTER_PAGE_BYTES) : line;
   }
 
   #openAgain(descriptor: number): number {

@@ -94,16 +94,23 @@ export class ResultFiles implements ResultPlace {
   async put({ item, token, record }: PutResult): Promise<'published' | 'duplicate'> {
     const path = this.at(outputLayout.result(item));
     await this.makeDirectory(dirname(path));
-    if (!(await this.create(path, record))) {
+    // Where each file needs a sync of its own, that costs least while the file is open.
+    const flush = !this.group.isWhole;
+    const isCreated = await this.create(path, record, flush);
+    if (!isCreated) {
       const visible = this.read(item);
       if (visible === null || Buffer.compare(visible, record) !== 0) {
         const before = this.resultIn(item, visible);
-        if (before !== null && !this.isReplaced(before, token)) return 'duplicate';
+        if (before !== null && !this.isReplaced(before, token)) {
+          this.doubtful.delete(path);
+          return 'duplicate';
+        }
         if (before !== null) await this.retire(item, before);
         await this.replace(path, record);
       }
     }
-    await this.note(path, record);
+    if (isCreated && flush) this.noteDirectory(dirname(path));
+    else await this.note(path, record);
     return 'published';
   }
 
@@ -157,12 +164,13 @@ export class ResultFiles implements ResultPlace {
   }
 
   /** False when the name is taken. */
-  private async create(path: string, record: Uint8Array): Promise<boolean> {
+  private async create(path: string, record: Uint8Array, flush: boolean): Promise<boolean> {
     try {
-      await writeFileAsync(path, record, { flag: 'wx', mode: FILE_MODE });
+      await writeFileAsync(path, record, { flag: 'wx', mode: FILE_MODE, flush });
       return true;
     } catch (error) {
       if (errnoOf(error) === 'EEXIST') return false;
+      if (flush) this.doubtful.set(path, record);
       await this.dropPart(path, record);
       throw storeError('write', path, error);
     }

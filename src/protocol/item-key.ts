@@ -4,7 +4,7 @@
  * The first item of a content has the content's SHA-256 as its key, so that a result is found by the
  * content alone. Its twins, which have another name and the same content, have a key of both.
  */
-import { createHash } from 'node:crypto';
+import { createHash, hash } from 'node:crypto';
 
 export const NAME_DIGEST_BYTES = 16;
 
@@ -20,4 +20,4 @@ export const directoryContent = (name: string): string =>
 export const nameDigest = (name: string | null): Buffer =>
   name === null
     ? Buffer.alloc(NAME_DIGEST_BYTES)
-    : createHash('sha256').update(`flockstep-name-v1\0${name}`).digest().subarray(0, 16);
+    : hash('sha256', `flockstep-name-v1\0${name}`, 'buffer').subarray(0, 16);

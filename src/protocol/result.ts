@@ -44,6 +44,8 @@ export interface Execution {
   readonly stderrBase64?: string;
 }
 
+const STRICT = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
+
 /** Text when the bytes are UTF-8 that comes back unchanged, else base64. */
 export const textOrBase64 = (
   bytes: Uint8Array,
@@ -51,7 +53,7 @@ export const textOrBase64 = (
   | { readonly text: string; readonly base64: null }
   | { readonly text: null; readonly base64: string } => {
   try {
-    const text = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true }).decode(bytes);
+    const text = STRICT.decode(bytes);
     return { text, base64: null };
   } catch {
     return { text: null, base64: Buffer.from(bytes).toString('base64') };

@@ -1,6 +1,6 @@
 /** Results made visible behind the ledger: as a file each, and as lines of a table. */
 import assert from 'node:assert/strict';
-import {
+import fs, {
   appendFileSync,
   mkdirSync,
   mkdtempSync,
@@ -44,12 +44,13 @@ interface Scene {
   failNext(): void;
 }
 
-const sceneOf = (context: TestContext, how: 'files' | 'table'): Scene => {
+const sceneOf = (context: TestContext, how: 'files' | 'table', isWhole = true): Scene => {
   const root = mkdtempSync(join(tmpdir(), 'flockstep-test-'));
   context.after(() => rmSync(root, { recursive: true, force: true }));
   const synced: string[][] = [];
   let fails = false;
   const group = {
+    isWhole,
     sync: async ({ files }: Unsynced) => {
       const isFailing = fails;
       fails = false;
@@ -116,4 +117,23 @@ test('a table holds a line for each result, and all of them again after a failed
       [other, 1],
     ],
   );
+});
+
+test('where files are synced one by one, a result is synced as it is written; after a failure it is written anew', async (t) => {
+  const { root, place, synced } = sceneOf(t, 'files', false);
+  const fsync = t.mock.method(fs, 'fsync');
+  const other = 'cd'.repeat(32);
+  await place.put({ item: other, token: 1, record: recordOf(1, other) });
+  assert.equal(fsync.mock.callCount(), 1);
+  const failing = (_: number, done: (error: Error) => void): void =>
+    done(Object.assign(new Error('EIO'), { code: 'EIO' }));
+  fsync.mock.mockImplementationOnce(failing as typeof fs.fsync);
+  const result = { item: ITEM, token: 1, record: recordOf(1) };
+  await assert.rejects(place.put(result), /EIO/);
+  const path = join(root, 'results', 'ab', `${ITEM}.json`);
+  const { ino } = statSync(path);
+  assert.equal(await place.put(result), 'published');
+  await place.settle();
+  assert.notEqual(statSync(path).ino, ino);
+  assert.deepEqual(synced, [[path]]);
 });
