@@ -7,7 +7,7 @@ import { glusterfs } from './systems/glusterfs.ts';
 import { moosefs, moosefsNoBsdLocks } from './systems/moosefs.ts';
 import { nfs3, nfs3LocalLock, nfs3NoLock, nfs41, nfs42 } from './systems/nfs.ts';
 import { smb, smbNoBrl } from './systems/smb.ts';
-import { bindfs, bindfsNoLocks, lyingFuse, overlayTwins } from './systems/stacked.ts';
+import { bindfs, bindfsNoLocks, lyingFuse, oneLockFuse, overlayTwins } from './systems/stacked.ts';
 import type { RigSpec } from './rig.ts';
 
 export const RIGS: readonly RigSpec[] = [
@@ -25,6 +25,7 @@ export const RIGS: readonly RigSpec[] = [
   nfs3LocalLock,
   bindfsNoLocks,
   lyingFuse,
+  oneLockFuse,
   overlayTwins,
   smbNoBrl,
 ];

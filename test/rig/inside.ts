@@ -14,7 +14,7 @@ import { spawnSync } from 'node:child_process';
 import { arch, availableParallelism, loadavg, release } from 'node:os';
 import { join } from 'node:path';
 import { notRun, plansOf, runFault, type FaultRecord } from './faults.ts';
-import { demoJob, lastEvidence, slowCalls, treeJob } from './jobs.ts';
+import { bagJob, demoJob, lastEvidence, slowCalls, treeJob } from './jobs.ts';
 import { run } from './processes.ts';
 import { output, type Rig, type RigSpec } from './rig.ts';
 import { rigNamed } from './catalogue.ts';
@@ -138,6 +138,11 @@ const examine = async (
   }
   if (options.depth === 'calls')
     return { ...facts, calls: await step('durable calls', () => seeDurableCalls(rig)) };
+  if (options.depth === 'items') {
+    const tree = await step('small job', () => doJob(rig, treeJob(options.directory)));
+    const bag = await step('small items', () => doJob(rig, bagJob(options.directory)));
+    return { ...facts, tree, bag };
+  }
   const doctor = await step('doctor', () => seeDoctor(rig));
   if (doctor.status > 1) throw new Error(`the doctor calls it ${doctor.verdict}`);
   const renewals = options.depth === 'short' ? RENEWALS_SHORT : RENEWALS_FULL;

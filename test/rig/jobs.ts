@@ -131,6 +131,14 @@ export const treeJob = (directory: string): Job => {
   };
 };
 
+/** Small items that depend on nothing: each prints its input. */
+export const bagJob = (directory: string): Job => {
+  const [input, items] = [join(directory, 'input-bag'), 300];
+  mkdirSync(input);
+  for (let item = 0; item < items; item += 1) writeFileSync(join(input, `${item}`), `${item}\n`);
+  return { name: 'bag', items, input, options: ['--workers', '2'], command: () => ['cat', '{}'] };
+};
+
 const witnessOf = (client: Client, name: string): string => join(client.local, `witness-${name}`);
 
 /** Items of a third of a second each, whose executions leave a trace outside the shared file system. */
@@ -208,6 +216,7 @@ export const startMasters = (
 export interface Published {
   readonly item: string;
   readonly token: number;
+  readonly startedAt: number;
   readonly text: string;
 }
 
@@ -230,8 +239,8 @@ export const publishedOf = async (client: Client, job: Job): Promise<Map<string,
     const item = /([0-9a-f]{64})\.json$/.exec(line.slice(0, colon))?.[1];
     if (item === undefined) throw new Error(`not the name of a result: ${line.slice(0, colon)}`);
     if (found.has(item)) throw new Error(`two results of ${item}`);
-    const record = JSON.parse(line.slice(colon + 1)) as { token: number };
-    found.set(item, { item, token: record.token, text: line });
+    const { token, startedAt } = JSON.parse(line.slice(colon + 1)) as Published;
+    found.set(item, { item, token, startedAt, text: line });
   }
   return found;
 };

@@ -8,6 +8,7 @@
  *   --fault FAULT     nothing but this one (partition, server-restart, …, or the name of a row); repeatable
  *   --latency         nothing but proofs and what words between the clients take
  *   --calls           nothing but durable calls beside raw appends
+ *   --items           nothing but small items: 31 in a tree, 300 in a bag
  *   --save DIR        keep the records there (docs/evidence)
  *   --shell NAME      a shell between the two mounts of a rig, A and B
  *   --mount A --mount B   two mounts of your own instead of a rig
@@ -89,6 +90,7 @@ const main = async (): Promise<number> => {
       fault: { type: 'string', multiple: true, default: [] },
       latency: { type: 'boolean' },
       calls: { type: 'boolean' },
+      items: { type: 'boolean' },
       save: { type: 'string' },
       shell: { type: 'string' },
       mount: { type: 'string', multiple: true },
@@ -115,7 +117,9 @@ const main = async (): Promise<number> => {
     return 0;
   }
   const { save, fault: only } = values;
-  const measured = (['latency', 'calls'] as const).filter((depth) => values[depth] === true);
+  const measured = (['latency', 'calls', 'items'] as const).filter(
+    (depth) => values[depth] === true,
+  );
   const isPart = values['faults-only'] === true || only.length > 0 || measured.length > 0;
   const before: Depth[] = isPart ? [] : [values.short === true ? 'short' : 'full'];
   const isFaults = values.faults === true || values['faults-only'] === true || only.length > 0;

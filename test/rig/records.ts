@@ -32,6 +32,7 @@ export interface RunRecord {
   readonly demo?: JobRecord;
   /** The small job of the short form. */
   readonly tree?: JobRecord;
+  readonly bag?: JobRecord;
   readonly kill?: KillRecord;
   readonly latency?: Latency;
   /** Of the run that measured it. */
@@ -85,6 +86,7 @@ export const saveRecord = (directory: string, name: string, found: Found): void 
   };
   write(path, {
     ...(isMore ? { ...record, ...before } : { ...before, ...record }),
+    ...(record.bag === undefined ? {} : { bag: record.bag, tree: record.tree }),
     ...(faults.length === 0 ? {} : { faults }),
     ...(record.faults === undefined ? {} : ofFaults),
     ...(record.latency === undefined || record.load === undefined

@@ -23,6 +23,7 @@ const IN_TESTS = [
   'bindfs',
   'bindfs-no-forwarding',
   'lying-fuse',
+  'one-lock-fuse',
   'overlay-twins',
 ];
 const NOT_STARTED = 77;

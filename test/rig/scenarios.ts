@@ -189,6 +189,8 @@ const checkFinished = async (client: Client, job: Job): Promise<Map<string, Publ
 export interface JobRecord {
   readonly items: number;
   readonly seconds: number;
+  /** From the start of the first command to that of the last one: all clients have this machine's clock. */
+  readonly workSeconds?: number;
 }
 
 /** A job with feedback, from its start to its end. */
@@ -204,8 +206,15 @@ export const doJob = async (rig: Rig, job: Job): Promise<JobRecord> => {
     { verified, clients, count, items, published, failed },
     { verified: true, clients: 2, count: 2, items: job.items, published: job.items, failed: 0 },
   );
-  await checkFinished(rig.clients[0], job);
-  return { items, seconds: seconds(Math.max(...ends.map((end) => end.endedAtMs)) - from) };
+  const starts = [...(await checkFinished(rig.clients[0], job)).values()].map(
+    ({ startedAt }) => startedAt,
+  );
+  const workSeconds = seconds(Math.max(...starts) - Math.min(...starts));
+  return {
+    items,
+    workSeconds,
+    seconds: seconds(Math.max(...ends.map((end) => end.endedAtMs)) - from),
+  };
 };
 
 /** A busy machine lets a proof fail in a run that resumes, too: whoever hears 70 or 75 starts it again. */

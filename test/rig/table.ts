@@ -73,6 +73,15 @@ const proofRow = (name: string, record: RunRecord): string[] => {
   ];
 };
 
+const itemsRow = (name: string, { tree, bag }: RunRecord): string[] => {
+  if (tree === undefined || bag === undefined) return [];
+  const cells = [bag, tree].flatMap(({ items, seconds, workSeconds = seconds }) => [
+    `${seconds} s`,
+    (items / workSeconds).toFixed(1),
+  ]);
+  return [row(name, ...cells)];
+};
+
 const latencyRow = (name: string, { latency, latencyLoad: load }: RunRecord): string[] => {
   if (latency === undefined) return [];
   const { carrier, inPlace, freshName, exchange, call, generation } = latency;
@@ -198,6 +207,12 @@ export const fileSystemsMarkdown = (
     table(
       ['rig', 'proofs, ms', 'slowest visibility', 'job', 'lost master', '`doctor`'],
       found.flatMap(({ name, record }) => proofRow(name, record)),
+    ),
+    '## Small items\n',
+    'Two masters with two workers each (`npm run test:rig -- --items`). The bag is 300 inputs for `cat`. In the tree each item leaves two others, 31 in five levels, so each level waits for the one before. Times are of the whole job; rates count from the first command to the last.\n',
+    table(
+      ['rig', 'bag', 'items a second', 'tree', 'items a second'],
+      found.flatMap(({ name, record }) => itemsRow(name, record)),
     ),
     '## Latency\n',
     'Between two masters on the two clients, in ms, median / slowest of 50, in turns: the raw round trip of a file rewritten in place and reopened, and of a fresh name found by a fresh listing (blind: a word was not seen within 3 s); the way that the masters chose by what they measured; an exchange over registers, and its median against that of the raw round trip of the chosen way; a call without effect and its reply; and a renewal of the proof (median / slowest of 8 or 16). Load: the mean of a minute, before.\n',

@@ -22,6 +22,7 @@ export interface LyingSettings {
     | 'granted'
     | 'local'
     | 'denied'
+    | 'one'
     | 'kept'
     | 'lost'
     | 'hang'

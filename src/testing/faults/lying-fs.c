@@ -11,6 +11,7 @@
  *                     granted  every try succeeds, here
  *                     local    they exclude within this mount only
  *                     denied   no try succeeds
+ *                     one      honest, but no try succeeds while this mount holds a lock
  *                     kept     what is released stays taken
  *                     lost     what was held when this began is free for others; honest from then on
  *                     hang     no try returns until this ends
@@ -369,6 +370,14 @@ static int lockLocally(struct handle *handle, int isUnlock) {
   return result;
 }
 
+static int holdsAnother(struct handle *handle) {
+  int holds = 0;
+  pthread_mutex_lock(&mutex);
+  for (struct handle *it = handles; it; it = it->next) holds |= it != handle && it->isLocked;
+  pthread_mutex_unlock(&mutex);
+  return holds;
+}
+
 static void howLocks(char how[16]) {
   pthread_mutex_lock(&mutex);
   memcpy(how, settings.locks, 16);
@@ -381,6 +390,7 @@ static int lockOnce(struct handle *handle, int operation, const char *how) {
   if (!strcmp(how, "local")) return lockLocally(handle, isUnlock);
   if (!strcmp(how, "granted")) return 0;
   if (!strcmp(how, "denied") && !isUnlock) return -EWOULDBLOCK;
+  if (!strcmp(how, "one") && !isUnlock && holdsAnother(handle)) return -EWOULDBLOCK;
   if (!strcmp(how, "kept") && isUnlock) return handle->kept = handle->isLocked, 0;
   int result = answer(flock(handle->fd, operation | LOCK_NB));
   if (!result) handle->isLocked = !isUnlock;

@@ -44,11 +44,7 @@ export const bindfsNoLocks: RigSpec = {
   up: (directory) => bindfsUp(directory, ['--multithreaded']),
 };
 
-export const lyingFuse: RigSpec = {
-  name: 'lying-fuse',
-  title: 'a FUSE file system that answers for locks and keeps them for each mount',
-  // No mount option gives it away: only the proof finds out.
-  expected: { kind: 'refused', status: 65, cause: /got the lock while another master held it/ },
+const lyingWith = (locks: 'local' | 'one'): Omit<RigSpec, 'name' | 'title' | 'expected'> => ({
   programs: { cc: 'gcc', 'pkg-config': 'pkg-config' },
   packages: ['libfuse3-dev'],
   devices: ['/dev/fuse'],
@@ -59,11 +55,26 @@ export const lyingFuse: RigSpec = {
     for (const name of CLIENT_NAMES) {
       const point = join(directory, name);
       mkdirSync(point);
-      await lying.mount({ backing, point, settings: { locks: 'local' } });
+      await lying.mount({ backing, point, settings: { locks } });
     }
     const clients = [clientOf(directory, 'a'), clientOf(directory, 'b')] as const;
     return { clients, faults: {}, lockLeaseMs: null, isSlow: false };
   },
+});
+
+export const lyingFuse: RigSpec = {
+  name: 'lying-fuse',
+  title: 'a FUSE file system that answers for locks and keeps them for each mount',
+  // No mount option gives it away: only the proof finds out.
+  expected: { kind: 'refused', status: 65, cause: /got the lock while another master held it/ },
+  ...lyingWith('local'),
+};
+
+export const oneLockFuse: RigSpec = {
+  name: 'one-lock-fuse',
+  title: 'a FUSE file system that refuses a mount its second lock',
+  expected: { kind: 'refused', status: 65, cause: /refuses a client that has another lock/ },
+  ...lyingWith('one'),
 };
 
 export const overlayTwins: RigSpec = {
