@@ -166,7 +166,7 @@ export const FLAGS = {
   ),
   shards: flag(
     integer('N', 1, SHARDS_MAX),
-    'parts of the work ledger, fixed when a job begins (default: two for each master, at least 4)',
+    'parts of the work ledger, fixed when a job begins (default: two for each master, at least 4; with --join 64)',
   ),
   'member-ttl': flag(
     seconds((8 * HEARTBEAT_MS) / 1000, 3600),

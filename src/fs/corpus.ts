@@ -117,6 +117,10 @@ export class RealCorpus implements CorpusPort {
     return (this.values ?? this.inputs).scan(share);
   }
 
+  sources(): string | null {
+    return (this.values ?? this.inputs).sources();
+  }
+
   async open(item: OpenedItem): Promise<OpenedContent> {
     return item.adopted
       ? openOwn(`${this.output}/${outputLayout.file(item.id)}`, item.id)

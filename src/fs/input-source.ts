@@ -96,3 +96,14 @@ export const inputSources = (
     sourceOf(each, { isOnly: sources.size === 1, isNull }),
   );
 };
+
+/** As CorpusPort.sources. Every client of a file system sees the same inode and time, under whatever path. */
+export const sourcesOf = (paths: readonly string[], options: object): string | null => {
+  try {
+    const found = paths.map((path) => statSync(path, { bigint: true }));
+    if (!found.every((status) => status.isFile() || status.isDirectory())) return null;
+    return JSON.stringify([options, found.map(({ ino, ctimeNs }) => `${ino} ${ctimeNs}`)]);
+  } catch {
+    return null; // The scan says what is wrong.
+  }
+};

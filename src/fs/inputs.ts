@@ -38,7 +38,7 @@ import { ListedInputs } from './input-lists.ts';
 import { InputOrder } from './input-order.ts';
 import { InputReader, isDirectoryAt, type ReaderOptions } from './input-reader.ts';
 import { InputSelection, type Patterns } from './input-selection.ts';
-import type { InputSource } from './input-source.ts';
+import { sourcesOf, type InputSource } from './input-source.ts';
 import type { InputStore } from './input-store.ts';
 import { WatchedDirectories } from './input-watch.ts';
 import { turn } from './listing.ts';
@@ -97,6 +97,19 @@ export class Inputs {
         yield { ...entry, name: shortened(entry.name) };
       } else yield entry;
     }
+  }
+
+  sources(): string | null {
+    const { sources, watch, patterns, isNull } = this.options;
+    if (watch || sources.some(({ kind }) => kind === 'stdin')) return null;
+    const named = sources.filter((source) => 'path' in source);
+    // Lines of a list may be relative to the working directory.
+    const base = this.lists.isEmpty ? '' : resolve();
+    const prefixes = named.map((source) => ('prefix' in source ? source.prefix : ''));
+    return sourcesOf(
+      named.map(({ path }) => path),
+      { patterns, isNull, base, prefixes },
+    );
   }
 
   async open({ id, name, stored }: OpenedItem): Promise<OpenedContent> {
@@ -175,6 +188,7 @@ export class Inputs {
         if (seen.has(path)) continue;
         seen.add(path);
       }
+      share.listed?.(input.name);
       if (!isWanted(input, share)) continue;
       const place = order.next(input.name);
       if (!this.isOwn(input.name, share)) continue;
@@ -183,6 +197,7 @@ export class Inputs {
       if (scanned === null) absent.push({ input, place });
       else yield scanned;
     }
+    for (const { input } of absent) share.listed?.(input.name);
     const still = new Set(await stillListed(absent.map(({ input }) => input)));
     for (const { input, place } of absent)
       if (still.has(input))

@@ -1,6 +1,6 @@
 /**
- * Items that are made of values instead of files: lines, rows of a table, combinations. Root alone reads
- * where they come from; the ledger then holds the values themselves.
+ * Items that are made of values instead of files: lines, rows of a table, combinations. Root adds
+ * them; the ledger then holds the values themselves.
  *
  * Guarantee: equal values are the same item in each run, wherever they stand; names are unique.
  */
@@ -9,6 +9,7 @@ import type { Parameters } from '../protocol/lease.ts';
 import { PLACE, digestOfValues, isTakenVariable } from '../protocol/values.ts';
 import { refusedInput, unreadable } from './input-entry.ts';
 import { InputOrder } from './input-order.ts';
+import { sourcesOf } from './input-source.ts';
 import { turn } from './listing.ts';
 import { NOTHING, filesOf, load, shownAs, type Loaded, type ValuesSpec } from './values-load.ts';
 import { isRegular, wellFormed } from './values-text.ts';
@@ -63,6 +64,7 @@ export class Values {
   }
 
   async *scan(share: ScanShare): AsyncIterable<ScanEntry> {
+    await this.list(share);
     if (share.rank !== 0) return;
     const { columns, entries, isDistinct, remarks } = await this.load(share.signal);
     if (!this.hasRemarked)
@@ -90,6 +92,22 @@ export class Values {
     }
     // All are items by now: none is looked for again, and there may be many.
     if (share.size === 1) this.loaded = Promise.resolve(NOTHING);
+  }
+
+  sources(): string | null {
+    const files = filesOf(this.spec);
+    return files.includes('-') ? null : sourcesOf(files, this.spec);
+  }
+
+  private async list({ listed, signal }: ScanShare): Promise<void> {
+    // What a pipe brings is root's alone.
+    if (listed === undefined || this.sources() === null) return;
+    let looked = 0;
+    for (const entry of (await this.load(signal)).entries()) {
+      if (++looked % ENTRIES_PER_TURN === 0) await turn();
+      if (signal?.aborted === true) return;
+      listed(JSON.stringify(entry));
+    }
   }
 
   private load(signal?: AbortSignal): Promise<Loaded> {

@@ -122,7 +122,7 @@ const SENTENCES: {
   'slow-proof': ({ proof, forMs }, { dir }) =>
     proof === null
       ? {
-          text: `The masters prove to each other that the lock excludes${forMs === null ? '' : `, for ${seconds(forMs)} now`}. No command begins before they have.`,
+          text: `The masters prove to each other that the lock excludes${forMs === null ? '' : `, for ${seconds(forMs)} now`}. New masters begin no command before that.`,
           remedy: `If it takes long, ${command('doctor', dir)} says what the file system does.`,
         }
       : {

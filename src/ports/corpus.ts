@@ -56,6 +56,11 @@ export interface ScanShare {
   /** Asked for the name of every input that is listed; only those for which it says yes are looked at. */
   readonly only?: (name: string) => boolean;
   /**
+   * Told each name that every master lists, of all shares, in an order that depends on the names alone. A name
+   * of the share that turns out to be gone is told once more.
+   */
+  readonly listed?: (name: string) => void;
+  /**
    * Items that the job had before, and whether an input of this name is one: others have places behind them.
    * Left out: none.
    */
@@ -90,6 +95,11 @@ export interface CorpusPort {
    * `signal` is aborted; rank and size are read anew before each look.
    */
   scan(share: ScanShare): AsyncIterable<ScanEntry>;
+  /**
+   * Where the inputs come from: equal for two masters that read the very same directories and files. Null where
+   * that can't be told, as of a pipe, and where they are watched.
+   */
+  sources?(): string | null;
   /**
    * Where an item's content is on this host, after checking that it still has the digest `id`. Unseen: a
    * content that some master has stored does not show here, and may do so later.

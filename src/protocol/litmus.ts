@@ -148,9 +148,17 @@ const CALLS = { lock: 4, exchange: 6 };
 /** The others ask the same server at the same time. */
 const PATIENCE_FACTOR = 4;
 
-/** What a proof with so many locks may need where a call takes `roundTripMs`. */
-export const proofMs = (locks: number, roundTripMs: number): number =>
-  PATIENCE_FACTOR * roundTripMs * (CALLS.lock * locks + CALLS.exchange * PHASE_NAMES.length);
+/** In each exchange root reads the register of each master, so many at a time. */
+const READS_AT_ONCE = 4;
+
+/** What a proof may need where a call takes `roundTripMs`. */
+export const proofMs = (
+  { locks, masters }: { readonly locks: number; readonly masters: number },
+  roundTripMs: number,
+): number => {
+  const exchange = CALLS.exchange + Math.floor(masters / READS_AT_ONCE);
+  return PATIENCE_FACTOR * roundTripMs * (CALLS.lock * locks + exchange * PHASE_NAMES.length);
+};
 
 export interface Counts {
   /** Locks that were held, released and taken anew. */

@@ -9,9 +9,9 @@
  *      |                      |                 |
  *   changing <---- moved -----+-----------------'      any of them -- failed --> failing
  *
- * Guarantee: something may begin or become visible only while working; what the master was asked to do is
- * never taken back; the first cause of a failure stands. Not guaranteed: that a suspension ends by another
- * view; its deadline ends it then.
+ * Guarantee: something may begin or become visible only while working, or carrying on from that; what the
+ * master was asked to do is never taken back; the first cause of a failure stands. Not guaranteed: that a
+ * suspension ends by another view; its deadline ends it then.
  */
 import { check } from './check.ts';
 import type { Frame } from './records.ts';
@@ -22,7 +22,7 @@ export type Stage =
   | 'working'
   /** Nothing may rest on the proof of this view any more: another view is to prove the lock. */
   | 'suspended'
-  /** A newer view names this master: what is under way in the old one counts for nothing. */
+  /** A newer view names this master: exchanges of the old one count for nothing. */
   | 'changing'
   /** Nothing is left to do here: last words are exchanged. */
   | 'finishing'
@@ -46,6 +46,8 @@ export interface MasterState {
   readonly wish: Wish;
   /** It has worked in some view: it may hold leases. */
   readonly hasWorked: boolean;
+  /** While the next view is opened, work goes on in the one before, on that one's proof. */
+  readonly carriesOn: boolean;
   /** Views in a row that were not opened, since somebody was not heard. */
   readonly unheardViews: number;
   /** Why, and until when another view is waited for. */
@@ -66,6 +68,8 @@ export type MasterHappening =
     }
   | { readonly kind: 'moved' }
   | { readonly kind: 'entered' }
+  /** Work in the view before ends. */
+  | { readonly kind: 'halted' }
   | { readonly kind: 'asked'; readonly wish: Wish }
   | { readonly kind: 'over' }
   | { readonly kind: 'failed'; readonly cause: Cause }
@@ -96,6 +100,7 @@ export const bornMaster = (about: { mayChange: boolean; isFounded: boolean }): M
   stage: 'opening',
   wish: 'none',
   hasWorked: false,
+  carriesOn: false,
   unheardViews: 0,
   suspension: null,
 });
@@ -138,9 +143,14 @@ const NONE: readonly MasterEffect[] = [];
 const stay = (state: MasterState): MasterStep => ({ state, effects: NONE });
 
 const fail = (state: MasterState, cause: Cause): MasterStep => ({
-  state: { ...state, stage: 'failing', suspension: null },
+  state: { ...state, stage: 'failing', carriesOn: false, suspension: null },
   effects: [{ kind: 'pause' }, { kind: 'fail', cause }],
 });
+
+const halt = (state: MasterState): MasterStep =>
+  state.carriesOn
+    ? { state: { ...state, carriesOn: false }, effects: [{ kind: 'pause' }] }
+    : stay(state);
 
 const doubt = (
   state: MasterState,
@@ -151,7 +161,7 @@ const doubt = (
     return untilMs > (state.suspension?.untilMs ?? 0)
       ? stay({ ...state, suspension: { ...(state.suspension ?? suspension), untilMs } })
       : stay(state);
-  if (state.stage !== 'opening' && state.stage !== 'working') return stay(state);
+  if (state.stage !== 'opening' && state.stage !== 'working') return halt(state);
   if (!state.mayChange) return fail(state, cause);
   const isUnopened = state.stage === 'opening';
   const unheardViews = state.unheardViews + (isUnopened && !state.isFounded ? 1 : 0);
@@ -159,7 +169,7 @@ const doubt = (
   const isHopeless = isUnopened && state.isFounded && !isAwaited;
   if (isHopeless || unheardViews > UNHEARD_VIEWS_MAX) return fail(state, cause);
   return {
-    state: { ...state, stage: 'suspended', unheardViews, suspension },
+    state: { ...state, stage: 'suspended', carriesOn: false, unheardViews, suspension },
     effects: [{ kind: 'pause' }],
   };
 };
@@ -180,25 +190,30 @@ export const stepMaster = (state: MasterState, happening: MasterHappening): Mast
     case 'proved':
       if (state.stage !== 'opening') return stay(state);
       return {
-        state: { ...state, stage: 'working', hasWorked: true, unheardViews: 0 },
+        state: { ...state, stage: 'working', hasWorked: true, carriesOn: false, unheardViews: 0 },
         // Asked before there was anything to end.
         effects: [...endingOf(state.wish), { kind: 'work' }],
       };
     case 'doubted':
       return doubt(state, happening);
-    case 'moved':
+    case 'moved': {
       if (isEnding(state)) return stay(state);
-      return {
-        state: { ...state, stage: 'changing', suspension: null },
-        effects: [{ kind: 'pause' }],
-      };
+      const carriesOn = state.stage === 'working' || state.carriesOn;
+      return stay({ ...state, stage: 'changing', carriesOn, suspension: null });
+    }
+    case 'halted':
+      return halt(state);
     case 'entered':
       check(state.stage === 'changing', 'a view is entered after it was seen');
       return stay({ ...state, stage: 'opening', isFounded: false });
     case 'asked':
       return ask(state, happening.wish);
     case 'over':
-      return stay(isEnding(state) ? state : { ...state, stage: 'finishing', suspension: null });
+      return stay(
+        isEnding(state)
+          ? state
+          : { ...state, stage: 'finishing', carriesOn: false, suspension: null },
+      );
     case 'failed':
       return state.stage === 'failing' ? stay(state) : fail(state, happening.cause);
     case 'time': {

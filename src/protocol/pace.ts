@@ -17,6 +17,8 @@ const BEAT_SHARE = 1 / 8;
 export const BEAT_MS_MAX = 5_000;
 const LOOK_SHARE = 2 / 3;
 const WAIT_SHARE = 1 / 8;
+/** First look of a master whose workers are all busy. Nobody waits for what it sees but people. */
+export const BUSY_LOOK_MS = 1_000;
 
 /** `isFree`: reading a register again asks nobody else's machine. */
 export const paceFor = (memberTtlMs: number, isFree: boolean): Pace => {
@@ -34,6 +36,10 @@ export const crowdNapMs = (masters: number, rank: number | null): number => {
   if (masters <= MASTERS_INLINE_MAX) return 0;
   return rank === 0 ? masters / 2 : masters;
 };
+
+/** Between two signs of life, and two looks for them, while a crowd opens a view. 0: the masters are few. */
+export const crowdBeatMs = (masters: number, { lookMs }: Pace): number =>
+  Math.min(lookMs, 8 * crowdNapMs(masters, null));
 
 /** Until the next look of whoever has waited for so long. */
 export const nextLookMs = (

@@ -33,18 +33,19 @@ export const EVIDENCE: RecordKind<Evidence> = {
   why: whyEvidence,
 };
 export const FRAME: RecordKind<Frame> = {
-  schema: 'flockstep-frame-v3',
-  older: ['flockstep-frame-v1', 'flockstep-frame-v2'],
+  schema: 'flockstep-frame-v4',
+  older: ['flockstep-frame-v1', 'flockstep-frame-v2', 'flockstep-frame-v3'],
   is: isFrame,
   why: whyFrame,
 };
 export const ROSTER: RecordKind<Roster> = {
-  schema: 'flockstep-roster-v5',
+  schema: 'flockstep-roster-v6',
   older: [
     'flockstep-roster-v1',
     'flockstep-roster-v2',
     'flockstep-roster-v3',
     'flockstep-roster-v4',
+    'flockstep-roster-v5',
   ],
   is: isRoster,
   why: whyRoster,

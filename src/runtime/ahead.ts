@@ -4,18 +4,23 @@
  */
 import type { Clock } from '../ports/clock.ts';
 
-/** For so much work, or for as long as some claims take. */
-const AHEAD_MS = 400;
+/** Between two transactions of a master that has leases at hand: others share a server. */
+const GROUP_MS = { local: 300, server: 2_000 };
+/** Leases are taken for two such times, or for as long as some claims take. */
 const AHEAD_CLAIMS = 4;
-const AHEAD_MAX = 64;
-/** Leases that were taken ahead, and of which none has begun for so long, are given back. */
+const AHEAD_MAX = 256;
+/** The first commands say little about the others. */
+const AHEAD_A_RESULT = 16;
+/** Leases that were taken ahead, and of which none has begun for so long, or so many commands, are given back. */
 const STUCK_MS = 500;
+const STUCK_COMMANDS = 2;
 /** After leases were given back on request, none are taken ahead for this long. */
 const GENEROUS_MS = 1_000;
 
 export interface AheadPlace {
   readonly clock: Pick<Clock, 'now'>;
   readonly workers: number;
+  readonly asksServer: () => boolean;
   /** Members of the view, and what is left for them. */
   readonly masters: () => number;
   readonly pending: () => number;
@@ -36,7 +41,9 @@ export class Ahead {
 
   noteResult(durationMs: number): void {
     this.results += 1;
-    this.averageMs += (durationMs - this.averageMs) / Math.min(this.results, 16);
+    // One command of an hour must not outweigh the next hundred.
+    const countedMs = Math.min(durationMs, 2 * this.aheadMs);
+    this.averageMs += (countedMs - this.averageMs) / Math.min(this.results, 16);
   }
 
   noteClaim(durationMs: number): void {
@@ -54,24 +61,32 @@ export class Ahead {
 
   /** What was taken ahead waits behind commands that take long: others may have room. */
   get isStuck(): boolean {
-    return this.place.masters() > 1 && this.waitedMs >= STUCK_MS;
+    const stuckMs = Math.max(STUCK_MS, STUCK_COMMANDS * this.averageMs);
+    return this.place.masters() > 1 && this.waitedMs >= stuckMs;
+  }
+
+  get groupMs(): number {
+    return GROUP_MS[this.place.asksServer() ? 'server' : 'local'];
+  }
+
+  private get aheadMs(): number {
+    return Math.max(2 * this.groupMs, AHEAD_CLAIMS * this.claimMs);
   }
 
   private get waitedMs(): number {
     return this.place.clock.now() - this.takenAtMs;
   }
 
-  /** Until more quick ones have ended, commands count as long. */
+  /** Until the next one has ended, commands count as long. */
   noteStuck(): void {
-    this.averageMs = Math.max(this.averageMs, this.waitedMs);
+    this.results = 0;
   }
 
   count(): number {
     const { clock, workers, masters, pending } = this.place;
-    if (clock.now() < this.generousUntilMs) return 0;
-    const aheadMs = Math.max(AHEAD_MS, AHEAD_CLAIMS * this.claimMs);
-    const enough = workers * Math.floor(aheadMs / Math.max(this.averageMs, 1));
+    if (this.results === 0 || clock.now() < this.generousUntilMs) return 0;
+    const enough = workers * Math.floor(this.aheadMs / Math.max(this.averageMs, 1));
     const share = masters() === 1 ? Infinity : Math.floor(pending() / (2 * masters()));
-    return Math.min(AHEAD_MAX, enough, share);
+    return Math.min(AHEAD_MAX, AHEAD_A_RESULT * this.results, enough, share);
   }
 }

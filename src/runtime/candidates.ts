@@ -17,7 +17,7 @@ import type { PastMembers } from './past-members.ts';
 import { PeerRegister } from './peers.ts';
 import { lookAtRecord } from './records.ts';
 import type { OwnRegister } from './register.ts';
-import { seenWordOf } from './rendezvous.ts';
+import { seenWordOf } from './lookout.ts';
 
 /** Root turns once a second, give or take a little. */
 const LISTING_MS = 800;
@@ -57,6 +57,11 @@ export class Candidates {
   /** Somebody has something to say about now. */
   get isRoused(): boolean {
     return this.ports.clock.now() - this.roused < ANSWER_MS;
+  }
+
+  /** What the next look reads. */
+  get registers(): PeerRegister[] {
+    return [...this.known.values()].flatMap((candidate) => candidate?.register ?? []);
   }
 
   /** Lists now and then; polls whoever is known. A member that is silent for `ttlMs` counts as dead. */

@@ -25,7 +25,7 @@ export class CarrierControl implements CarrierLooks {
   private readonly clock: Pick<Clock, 'now'>;
   private readonly option: CarrierOption;
   private readonly readsQuickly: () => boolean;
-  private readonly isCompared: boolean;
+  private isCompared: boolean;
   private readonly sights = new Map<string, CarrierSight>();
   private elsewhere: number | null = null;
   private peers: Peers | null = null;
@@ -55,6 +55,7 @@ export class CarrierControl implements CarrierLooks {
   /** Whose words count from now on. What was seen of others is forgotten. */
   follow(peers: Peers): void {
     this.peers = peers;
+    this.isCompared = peers.ownRank <= MASTERS_INLINE_MAX;
     const known = new Set(peers.followed.map(({ incarnation }) => incarnation));
     for (const incarnation of this.sights.keys())
       if (!known.has(incarnation)) this.sights.delete(incarnation);

@@ -18,6 +18,7 @@ import {
   registerCapacityBytes,
 } from '../protocol/limits.ts';
 import { whyAlone } from '../protocol/mount-findings.ts';
+import { crowdBeatMs } from '../protocol/pace.ts';
 import { newFrameState } from '../protocol/register.ts';
 import { boundedWith } from '../protocol/text.ts';
 import { CarrierControl } from './carrier.ts';
@@ -63,7 +64,7 @@ export const enterView = async <O extends ControlOptions, P extends ControlPorts
     clock,
     option: options.carrier ?? 'auto',
     readsQuickly: given.ports.readsQuickly ?? (() => true),
-    isCompared: (options.rank ?? 0) < MASTERS_INLINE_MAX,
+    isCompared: (options.rank ?? 0) <= MASTERS_INLINE_MAX,
   });
   const failure = new FirstError();
   let own: OwnRegister | null = null;
@@ -95,7 +96,7 @@ export const enterView = async <O extends ControlOptions, P extends ControlPorts
     own.update({ epoch, view, rank: joined.rank, lifecycle: 'qualifying' });
     const peers = watchPeers(ports, joined, carrier);
     carrier.follow(peers);
-    void beat({ options, ports }, own, patience, heart.signal);
+    void beat({ options, ports, masters: joined.view.members.length }, own, patience, heart.signal);
     return await stay.inside(
       {
         options,
@@ -212,7 +213,7 @@ const join = (
     ...ports,
     own,
     roster: {
-      schema: 'flockstep-roster-v5',
+      schema: 'flockstep-roster-v6',
       run: options.run,
       incarnation: ports.incarnation,
       rank: options.rank,
@@ -252,14 +253,19 @@ const CALM: ReadonlySet<string> = new Set(['running', 'draining', 'leaving']);
 
 /** Signs of life go on whatever the master is waiting for. */
 const beat = async (
-  { options, ports }: { readonly options: ControlOptions; readonly ports: ControlPorts },
+  {
+    options,
+    ports,
+    masters,
+  }: { readonly options: ControlOptions; readonly ports: ControlPorts; readonly masters: number },
   own: OwnRegister,
   patience: Patience,
   signal: AbortSignal,
 ): Promise<void> => {
   while (!signal.aborted) {
     const isCalm = CALM.has(own.current.lifecycle);
-    const beatMs = isCalm ? paceOf({ options, ports }).beatMs : HEARTBEAT_MS;
+    const pace = paceOf({ options, ports });
+    const beatMs = isCalm ? pace.beatMs : Math.max(HEARTBEAT_MS, crowdBeatMs(masters, pace));
     await ports.clock.sleep(beatMs, signal);
     if (signal.aborted) return;
     own.beat();

@@ -90,7 +90,8 @@ const failedPeer = (context: ExchangeContext, only?: number): Failed | null => {
 
 /** Root's decision has room for a text only: the code stands where the failure was announced. */
 const failedDecision = (context: ExchangeContext, error: string): Failed => {
-  context.peers.pollAll();
+  if (isTimeoutText(error)) context.peers.pollNear();
+  else context.peers.pollAll();
   const code = context.peers.failure(context.countsFailure)?.code;
   if (code !== undefined) return { ok: false, error, code };
   return isTimeoutText(error) ? { ok: false, error, silent: true } : { ok: false, error };

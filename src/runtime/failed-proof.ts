@@ -31,13 +31,13 @@ export const failedProof = async (
 ): Promise<FlockstepError> => {
   const isLate = isSlowText(result.error);
   if (isLate) await ports.clock.sleep(LAST_WORDS_MS);
-  peers.pollAll();
+  const near = peers.pollNear();
   const now = ports.clock.now();
   const isSilent = (rank: number): boolean =>
     peers.get(rank).stillForMs(now) >= options.memberTtlMs / 3;
   const told = peers.failure(counts);
   const isTold = told !== null && told.code !== 'E_SLOW';
-  if (isLate && inputs.localCode === undefined && !isTold && !peers.ranks.some(isSilent))
+  if (isLate && inputs.localCode === undefined && !isTold && !near.some(isSilent))
     return slow(result, options.clusterTimeoutMs);
   const isFirst = view.cause.kind === 'founded';
   const otherwise: ErrorCode = isFirst ? 'E_NOT_QUALIFIED' : 'E_CONTROL';

@@ -3,8 +3,9 @@
  * watched, as long as the job lives.
  *
  * Hosts may list a directory differently, and files come and go while it is read. So each master looks
- * first at the names that are its own by their digest. When all have done so, each lists the inputs again
- * and adds those whose names the ledger does not know: what any master sees becomes an item.
+ * first at the names that are its own by their digest. When all have done so, each lists the inputs again.
+ * Mostly that is the listing whose shares were added, as its digest shows. Else the master reads all logs and
+ * adds the names that the ledger does not know: what any master sees becomes an item.
  *
  * A watched job never ends by itself, unless `watchIdleMs` says when nothing new counts as the end:
  * then its import counts as closed from that time on, until something comes. What comes while the
@@ -14,7 +15,7 @@ import { boundedText } from '../errors.ts';
 import type { Clock } from '../ports/clock.ts';
 import { REFUSED_INPUTS_LISTED } from '../protocol/limits.ts';
 import type { CorpusPort, FoundInput, ScanEntry, ScanShare } from '../ports/corpus.ts';
-import { rankOfName } from '../protocol/input-share.ts';
+import { TextsDigest, rankOfName, type ListingWord } from '../protocol/input-share.ts';
 import type { NewItem } from '../protocol/ledger-requests.ts';
 import type { WorkCounters } from './attempt.ts';
 import type { FailedItem } from '../protocol/ledger-summary.ts';
@@ -41,13 +42,25 @@ interface Share {
   readonly size: number;
 }
 
+type Counts = Pick<ListingWord, 'found' | 'added'>;
+
 /** Inputs are added to the ledger in groups of this many, so that an import is few transactions. */
 const BATCH = 1024;
 const FROZEN_LOOK_MS = 50;
 /** What others add after their second look is counted for this long. */
 const COUNT_MS = 500;
+/** Masters without a share read all logs one after the other: root may spare them that meanwhile. */
+const TURN_MS = 500;
+const TURNS_FOR_ROOT = 8;
 
 export class InputImport {
+  /** Digest of CorpusPort.sources. */
+  readonly sources: string | undefined;
+  /** What this master has put into the ledger. */
+  private listing: ListingWord | undefined;
+  private hasLooked = false;
+  private added = 0;
+  private isCounting = false;
   private readonly context: ImportContext;
   private readonly ending = new AbortController();
   /** Looks under way: a dropped master's share may come while the inputs are listed once more. */
@@ -75,6 +88,17 @@ export class InputImport {
 
   constructor(context: ImportContext) {
     this.context = context;
+    const sources = context.corpus.sources?.() ?? null;
+    if (sources === null) return;
+    const digest = new TextsDigest();
+    digest.add(sources);
+    this.sources = digest.end();
+  }
+
+  /** For this master's register. */
+  get word(): { readonly sources?: string; readonly listing?: ListingWord } {
+    const { sources, listing } = this;
+    return { ...(sources && { sources }), ...(listing && { listing }) };
   }
 
   /** More inputs may come. */
@@ -87,9 +111,9 @@ export class InputImport {
     return this.isShared !== null && this.looks === 0 && !this.ending.signal.aborted;
   }
 
-  /** Until it has told what all masters have added, it has to know that. */
+  /** Listings have differed: what the others add after their second look is read, to be counted. */
   get needsNames(): boolean {
-    return !this.isTold && !this.ending.signal.aborted;
+    return this.isCounting && !this.ending.signal.aborted;
   }
 
   /** The job is over, or being stopped: nothing more is looked for. */
@@ -100,11 +124,41 @@ export class InputImport {
 
   /** Lists the inputs once more, for names that no master has looked at. */
   async lookAgain(): Promise<void> {
-    const { ledger, clock, corpus } = this.context;
     const share = this.isShared;
     if (share === null) return;
     this.looks += 1;
     this.isShared = null;
+    try {
+      const whole = await this.wholeListing(share);
+      if (whole !== null) this.tell(whole);
+      else if (!this.ending.signal.aborted) await this.addMissing(share);
+    } finally {
+      this.looks -= 1;
+      this.context.nudge();
+    }
+  }
+
+  /** Root's word that all names which are listed here are in the ledger; null: there is none. */
+  private async wholeListing({ rank, size }: Share): Promise<ListingWord | null> {
+    const { ledger, clock, corpus } = this.context;
+    const { signal } = this.ending;
+    const digest = new TextsDigest();
+    const nothing = { rank: 1, size: 1, only: () => false, persist: this.persist };
+    for await (const entry of corpus.scan({ ...nothing, signal, listed: digest.add }))
+      await this.take(entry);
+    const names = digest.end();
+    for (let turns = rank < size ? 0 : TURNS_FOR_ROOT + rank - size; ; turns--) {
+      const { listing } = ledger.homes;
+      if (listing?.names === names) return ledger.isFounder ? listing : { ...listing, added: 0 };
+      if (turns === 0 || signal.aborted) return null;
+      await clock.sleep(TURN_MS, signal);
+    }
+  }
+
+  private async addMissing(share: Share): Promise<void> {
+    const { ledger, clock, corpus } = this.context;
+    await ledger.recoverRest();
+    await ledger.catchUp(ledger.homes.horizon());
     const isKnown = ledger.nameLookup();
     const unlisted = ledger.addedInputs.takeNames();
     const taken = new Set<string>();
@@ -118,22 +172,23 @@ export class InputImport {
     const { signal } = this.ending;
     const { persist } = this;
     const known = { count: ledger.counts().items, has: () => false };
-    try {
-      for await (const entry of corpus.scan({ rank: 0, size: 1, signal, only, known, persist })) {
-        if (signal.aborted) return;
-        // Whoever looked first has told it.
-        const isTold =
-          entry.kind === 'refused' && rankOfName(entry.name, share.size) !== share.rank;
-        if (!isTold) await this.take(entry);
-      }
-      await this.flush();
-      this.found += unlisted.size;
-    } finally {
-      this.looks -= 1;
-      this.context.nudge();
+    const digest = new TextsDigest();
+    const all = { rank: 0, size: 1, signal, only, known, persist, listed: digest.add };
+    for await (const entry of corpus.scan(all)) {
+      if (signal.aborted) return;
+      // Whoever looked first has told it.
+      const isTold = entry.kind === 'refused' && rankOfName(entry.name, share.size) !== share.rank;
+      if (!isTold) await this.take(entry);
     }
+    await this.flush();
+    this.found += unlisted.size;
     this.isUncounted = (name) => !isKnown(name) && !taken.has(name);
-    void clock.sleep(COUNT_MS, signal).then(() => this.tell());
+    this.isCounting = true;
+    void clock.sleep(COUNT_MS, signal).then(() => {
+      const counts = this.counts();
+      if (!signal.aborted) this.listing = { names: digest.end(), shares: 1, ...counts };
+      this.tell(counts);
+    });
   }
 
   /**
@@ -161,14 +216,21 @@ export class InputImport {
     this.looks += 1;
     this.isTold = false;
     this.failed = new Map();
-    await this.context.ledger.readFailed(Infinity);
-    for (const item of this.context.ledger.failedItems(Infinity))
+    const { ledger } = this.context;
+    if (this.wanted !== null && this.wanted.rank < this.wanted.size) {
+      await ledger.recoverRest();
+      await ledger.readFailed(Infinity);
+    }
+    for (const item of ledger.failedItems(Infinity))
       if (item.name !== null && !item.adopted)
         this.failed.set(item.name, [...(this.failed.get(item.name) ?? []), item]);
     try {
       while (this.wanted !== null && !signal.aborted) {
         const { rank, size } = this.wanted;
-        await this.look({ rank, size, signal, known: this.known(), persist: this.persist });
+        const digest = new TextsDigest();
+        const about = { signal, known: this.known(), persist: this.persist, listed: digest.add };
+        await this.look({ rank, size, ...about });
+        this.noteShare({ rank, size }, digest.end());
         if (size > 1) this.isShared = { rank, size };
       }
       if (this.isShared === null) this.tell();
@@ -177,6 +239,14 @@ export class InputImport {
       this.looks -= 1;
       this.context.nudge();
     }
+  }
+
+  private noteShare({ rank, size }: Share, names: string): void {
+    const { found, added, hasLooked } = this;
+    this.hasLooked = true;
+    if (hasLooked || rank >= size || this.ending.signal.aborted) return;
+    // Another host may be able to read what was refused here.
+    if (size === 1 || this.refused.size === 0) this.listing = { names, shares: size, found, added };
   }
 
   /** What runs before this one have added; names are gathered only when they are asked for. */
@@ -238,6 +308,7 @@ export class InputImport {
     if (items.length === 0) return;
     const { added, again } = await ledger.add(items);
     counters.imported += added + again;
+    this.added += added;
     // Its name stands for another content now, which is an item by itself.
     await Promise.all(
       mended.map(async ({ item, token }) => {
@@ -249,13 +320,20 @@ export class InputImport {
   }
 
   /** What all masters found and added; of a watched input what this one did since it last told. */
-  private tell(): void {
+  private counts(): Counts {
+    const { addedInputs } = this.context.ledger;
+    const late = [...addedInputs.takeNames()].filter(this.isUncounted);
+    this.isUncounted = () => false;
+    return { found: this.found + late.length, added: addedInputs.takeCount() };
+  }
+
+  private tell(known?: Counts): void {
+    this.isCounting = false;
     if (this.isTold) return;
     this.isTold = true;
-    const { emit, ledger } = this.context;
-    for (const name of ledger.addedInputs.takeNames()) if (this.isUncounted(name)) this.found += 1;
-    this.isUncounted = () => false;
-    emit({ kind: 'imported', found: this.found, added: ledger.addedInputs.takeCount() });
+    const counted = this.counts();
+    const { found, added } = known ?? counted;
+    this.context.emit({ kind: 'imported', found, added });
     this.found = 0;
   }
 

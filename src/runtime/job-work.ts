@@ -2,7 +2,7 @@
  * A job as one master works on it, whatever views come and go: its workers, the ledger, the work in hand,
  * and its looks at the inputs.
  *
- * Guarantee: between two views nothing is started, published or written to the ledger; what runs goes on,
+ * Guarantee: while it is paused nothing is started, published or written to the ledger; what runs goes on,
  * and its results wait.
  */
 import { FlockstepError } from '../errors.ts';
@@ -115,7 +115,7 @@ export class JobWork {
         round,
         outdated,
         isFounded: view.cause.kind === 'founded',
-        isBusy: () => this.work?.isBusy ?? false,
+        companyMs: () => this.work?.companyMs ?? 0,
         ...(options.snapshotEvery === undefined ? {} : { snapshotEvery: options.snapshotEvery }),
       },
       { directory, locks, clock, random, log },
@@ -125,6 +125,7 @@ export class JobWork {
       epoch,
       host: membership.inputs.identity?.host ?? '',
       clock,
+      asksServer: () => ports.readsQuickly?.() === false,
       corpus: ports.corpus(epoch),
       pool: this.pool as WorkerPool,
       ledger,
@@ -171,7 +172,7 @@ export class JobWork {
     });
   }
 
-  /** No view is qualified: nothing begins. */
+  /** No proof stands: nothing begins. */
   pause(): void {
     this.work?.pause();
     void this.ledger?.freeze('view');
@@ -198,7 +199,7 @@ export class JobWork {
   }
 
   private async import(share: Share): Promise<void> {
-    if ((await this.work?.importInputs(share)) === false) this.owes = true;
+    if ((await this.work?.imports.ask(share)) === false) this.owes = true;
     this.scans += 1;
   }
 
@@ -206,7 +207,7 @@ export class JobWork {
   lookAgain(): void {
     const { work, importing } = this;
     if (work === null) return;
-    this.importing = Promise.all([importing, work.lookAgain()]).then(() => undefined);
+    this.importing = Promise.all([importing, work.imports.lookAgain()]).then(() => undefined);
     this.importing.catch((error: unknown) => this.context.fatal(error));
   }
 

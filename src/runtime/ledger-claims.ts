@@ -15,8 +15,10 @@ import {
   type Outcome,
   type Request,
 } from '../protocol/ledger-requests.ts';
+import { MASTERS_INLINE_MAX } from '../protocol/limits.ts';
+import { crowdNapMs } from '../protocol/pace.ts';
 import type { Transaction } from '../protocol/records.ts';
-import type { Hint } from './ledger-homes.ts';
+import type { Homes } from './ledger-homes.ts';
 import type { ShardLog } from './ledger-shard.ts';
 
 /** `alone`: one that was lost with its master. `trial`: one at which others have attempts left. */
@@ -28,18 +30,20 @@ export interface ClaimPlace {
   readonly round: number | undefined;
   readonly clock: Clock;
   readonly members: () => ReadonlySet<string>;
-  readonly logs: readonly ShardLog[];
-  /** All shards, those first from which to take. */
-  readonly order: () => readonly ShardLog[];
-  /** Where to look first. */
-  readonly isHome: (log: ShardLog) => boolean;
-  /** What its voucher says of a shard that is not read here all the time. */
-  readonly hintOf: (log: ShardLog) => Hint | null;
+  readonly homes: Homes;
   readonly submit: (log: ShardLog, request: Request) => Promise<Outcome>;
 }
 
 /** Transactions between what was read of a log and its end. */
 const NEAR = 64;
+/**
+ * A crowd comes to help in a shard neighbours first, the next ones after so many naps: each helper reads the
+ * shard's log, and a few are enough for its last items.
+ */
+const TURN_NAPS = 4;
+/** A long log is worth its reading only where items stay pending for longer. */
+const READS_A_TURN = 32;
+const FAR_TURNS = 32;
 /** Since a master took an item for which it counts as one that takes some. */
 const TAKING_MS = 5_000;
 
@@ -54,6 +58,8 @@ export interface Trouble {
 export class Claims {
   readonly fitness = new Fitness();
   private readonly place: ClaimPlace;
+  /** Since when this master has wanted to take from a shard of others. */
+  private readonly wantedSinceMs = new Map<ShardLog, number>();
 
   constructor(place: ClaimPlace) {
     this.place = place;
@@ -64,6 +70,16 @@ export class Claims {
     const { clock, incarnation } = this.place;
     const isCounted = transaction.incarnation === incarnation;
     this.fitness.note(transaction, { items, atMs: clock.now(), isCounted });
+  }
+
+  /** Registers have said how the other members do. */
+  hear(): void {
+    const { clock, members, homes } = this.place;
+    const atMs = clock.now();
+    for (const [rank, member] of [...members()].entries()) {
+      const told = homes.standingOf(rank);
+      if (told !== null) this.fitness.hear(member, { ...told, atMs });
+    }
   }
 
   /** Own failures count before they are written: that may wait for others, while more items are taken. */
@@ -85,21 +101,47 @@ export class Claims {
 
   /** Whether anything is there for this master, or may be. */
   has(wish: Wish): boolean {
-    const isWanted = this.choiceOf(wish);
-    return this.place.logs.some((log) => this.mayHold(log, isWanted));
+    return this.promising(this.choiceOf(wish)).length > 0;
+  }
+
+  /** The shards to work in first that may hold something; if none does, the others that may. */
+  private promising(isWanted: Choice): ShardLog[] {
+    const { homes, clock } = this.place;
+    const logs = homes.inOrder;
+    const home = logs.filter(
+      (log) => homes.worksFirstIn(log.state.shard) && this.mayHold(log, isWanted),
+    );
+    if (home.length > 0) {
+      this.wantedSinceMs.clear();
+      return home;
+    }
+    const now = clock.now();
+    const turnMs = TURN_NAPS * crowdNapMs(homes.masters, null);
+    return logs.filter((log, distance) => {
+      if (homes.hintOf(log)?.hasPending === false) this.wantedSinceMs.delete(log);
+      if (!this.mayHold(log, isWanted)) return false;
+      const sinceMs = this.wantedSinceMs.get(log) ?? now;
+      this.wantedSinceMs.set(log, sinceMs);
+      const turns = distance + Math.min(FAR_TURNS, this.unread(log) / READS_A_TURN);
+      return now - sinceMs >= turns * turnMs;
+    });
   }
 
   /** What was read of a log counts, unless its voucher has read more. */
   private mayHold(log: ShardLog, isWanted: Choice): boolean {
-    const hint = this.place.hintOf(log);
+    const hint = this.place.homes.hintOf(log);
     if (hint !== null && hint.number > log.state.number) return hint.hasPending;
     return claimableIn(log.state, this.place.incarnation, { count: 1, isWanted }) > 0;
+  }
+
+  get isFailing(): boolean {
+    return this.fitness.isFailing(this.place.incarnation);
   }
 
   /** Null while its commands do well, or no other master does better. */
   get trouble(): Trouble | null {
     const { incarnation, members, clock } = this.place;
-    if (!this.fitness.isFailing(incarnation)) return null;
+    if (!this.isFailing) return null;
     const fit = [...members()].filter((member) => !this.fitness.isFailing(member));
     if (fit.length === 0) return null;
     const { failures, last } = this.fitness.standingOf(incarnation);
@@ -109,9 +151,9 @@ export class Claims {
   }
 
   async take(count: number, wish: Wish): Promise<Lease[]> {
-    const { incarnation, order, round, submit } = this.place;
+    const { incarnation, homes, round, submit } = this.place;
     const isWanted = this.choiceOf(wish);
-    const logs = order();
+    const logs = homes.inOrder;
     const claimable = ({ state }: ShardLog, most: number): number =>
       claimableIn(state, incarnation, { count: most, isWanted });
     const leases: Lease[] = [];
@@ -119,7 +161,7 @@ export class Claims {
     for (let turn = 0; turn <= logs.length && leases.length === 0; turn++) {
       const asked: Promise<Outcome>[] = [];
       let open = count;
-      for (const log of await this.holding(logs, { count, claimable, isWanted })) {
+      for (const log of await this.holding({ count, claimable, isWanted })) {
         const share = claimable(log, Math.min(open, REQUEST_OPERATIONS_MAX));
         if (share <= 0) continue;
         const about = round === undefined ? {} : { round };
@@ -140,37 +182,46 @@ export class Claims {
    * read first: what their own masters claimed since would otherwise be met by a transaction that is
    * synced, refused and thrown away, while whoever works there waits for the shard's lock.
    */
-  private async holding(
-    order: readonly ShardLog[],
-    about: {
-      readonly count: number;
-      readonly claimable: (log: ShardLog, most: number) => number;
-      readonly isWanted: Choice;
-    },
-  ): Promise<ShardLog[]> {
+  private async holding(about: {
+    readonly count: number;
+    readonly claimable: (log: ShardLog, most: number) => number;
+    readonly isWanted: Choice;
+  }): Promise<ShardLog[]> {
     const { count, claimable, isWanted } = about;
-    const logs = order.filter((log) => this.mayHold(log, isWanted));
-    const home = logs.filter((log) => this.place.isHome(log) && claimable(log, 1) > 0);
+    const logs = this.promising(isWanted);
+    const home = logs.filter(
+      (log) => this.place.homes.worksFirstIn(log.state.shard) && claimable(log, 1) > 0,
+    );
     if (home.length > 0) return home;
     const found: ShardLog[] = [];
     let open = count;
     for (const log of this.nearestFirst(logs)) {
       if (open <= 0) break;
-      const hint = this.place.hintOf(log);
+      const hint = this.place.homes.hintOf(log);
       // What is known to exist is waited for, or it would be looked for again and again.
       if (hint !== null && hint.number > log.state.number) await log.readUntil(hint.number);
       else await log.refresh();
       const held = claimable(log, open);
       if (held > 0) found.push(log);
       open -= held;
+      if (!this.isCrowd) continue;
+      if (held === 0) this.wantedSinceMs.clear();
+      break;
     }
     return found;
   }
 
+  private get isCrowd(): boolean {
+    return this.place.homes.masters > MASTERS_INLINE_MAX;
+  }
+
+  private unread(log: ShardLog): number {
+    return Math.max(0, (this.place.homes.hintOf(log)?.number ?? 0) - log.state.number);
+  }
+
   /** A log that was read a moment ago costs little; of the others each master begins with another one. */
   private nearestFirst(logs: readonly ShardLog[]): ShardLog[] {
-    const isFar = (log: ShardLog): boolean =>
-      (this.place.hintOf(log)?.number ?? 0) - log.state.number > NEAR;
+    const isFar = (log: ShardLog): boolean => this.unread(log) > NEAR;
     return [...logs].sort((a, b) => Number(isFar(a)) - Number(isFar(b)));
   }
 }

@@ -18,6 +18,7 @@ import {
   type AllWord,
   type WorkWord,
 } from '../protocol/homes.ts';
+import { wholeListing, type ListingWord } from '../protocol/input-share.ts';
 import { countsOf, firstOpenIn, type LedgerCounts } from '../protocol/ledger-summary.ts';
 import type { ShardState } from '../protocol/ledger.ts';
 import type { ShardLog } from './ledger-shard.ts';
@@ -29,6 +30,8 @@ export interface Hint {
 }
 
 export class Homes {
+  /** The latest listing of the inputs that is in the ledger whole. That stays true in later views. */
+  listing: ListingWord | undefined;
   private readonly logs: readonly ShardLog[];
   private rank = 0;
   private size = 1;
@@ -55,6 +58,11 @@ export class Homes {
     this.isFenced = false;
   }
 
+  /** While the next view is opened nobody says what is pending: what was said would lead to logs in vain. */
+  forgetPending(): void {
+    this.told &&= { ...this.told, pendingIn: [] };
+  }
+
   fenced(): void {
     this.isFenced = true;
   }
@@ -70,6 +78,15 @@ export class Homes {
 
   worksFirstIn(shard: number): boolean {
     return worksFirstIn(shard, { rank: this.rank, size: this.size, shards: this.logs.length });
+  }
+
+  /**
+   * All shards, from the own rank on: masters spread over the shards, and what is taken from one shard ends in
+   * one, in few transactions.
+   */
+  get inOrder(): ShardLog[] {
+    const first = this.rank % this.logs.length;
+    return [...this.logs.slice(first), ...this.logs.slice(0, first)];
   }
 
   get own(): ShardLog[] {
@@ -93,6 +110,7 @@ export class Homes {
           this.heard[shard] = Math.max(this.heard[shard] ?? 0, number);
     this.words = words;
     if (this.rank !== 0) this.told = words[0]?.all ?? this.told;
+    this.listing = this.told?.listing ?? this.listing;
     return true;
   }
 
@@ -129,7 +147,10 @@ export class Homes {
   ): Pick<WorkWord, 'totals' | 'all'> {
     const totals = this.counts();
     const words = Array.from({ length: this.size }, (_, rank) => this.words[rank] ?? null);
-    this.told = allOf(words.with(this.rank, own), mail);
+    words[this.rank] = own;
+    const listing = wholeListing(words.map((word) => word?.listing)) ?? this.listing;
+    this.listing = listing;
+    this.told = { ...allOf(words, mail), ...(listing && { listing }) };
     return { ...(this.totals === null ? {} : { totals }), all: this.told };
   }
 

@@ -1,6 +1,6 @@
 /** Items on their way into the ledger, and how many of them came since its log was read. */
 import { invariant } from '../assert.ts';
-import { twinKey } from '../protocol/item-key.ts';
+import { nameDigest, twinKey } from '../protocol/item-key.ts';
 import {
   isOutdated,
   type NewItem,
@@ -72,9 +72,18 @@ const addKeyed = async (
   return twins;
 };
 
+/** Whether an item, open or finished, has the name: as the logs are known now. */
+export const nameLookup = (logs: readonly ShardLog[]): ((name: string) => boolean) => {
+  const known = logs.map((log) => log.state.items.names());
+  return (name) => {
+    const digest = nameDigest(name).toString('hex');
+    return known.some((names) => names.has(digest));
+  };
+};
+
 /** Inputs that became items, by any master, since the log was read. */
 export class AddedInputs {
-  private isRead = false;
+  isRead = false;
   private count = 0;
   private readonly names = new Set<string>();
 

@@ -39,8 +39,8 @@ export interface LedgerOptions extends LedgerView {
   readonly outdated?: ReadonlySet<number>;
   /** Transactions of a shard between two snapshots, or more where a snapshot costs more bytes. */
   readonly snapshotEvery?: number;
-  /** All workers of this master run commands: what is asked may wait for company. */
-  readonly isBusy?: () => boolean;
+  /** How long a result may wait for others now. */
+  readonly companyMs?: () => number;
   /** A shard's lock is waited for this long; then its transaction is written without it. */
   readonly lockPatienceMs?: number;
   /** A file that is known to exist may stay invisible this long. */

@@ -18,7 +18,7 @@ import {
   type Request,
   type Writer,
 } from '../protocol/ledger-requests.ts';
-import { nameDigest } from '../protocol/item-key.ts';
+import { isFollower } from '../protocol/input-share.ts';
 import { leasesOf, type AttemptResult, type ItemState } from '../protocol/lease.ts';
 import type { WorkWord } from '../protocol/homes.ts';
 import {
@@ -30,12 +30,12 @@ import {
   type LedgerCounts,
 } from '../protocol/ledger-summary.ts';
 import { SHARDS_MAX, SNAPSHOT_EVERY_DEFAULT, VISIBILITY_PATIENCE_MS } from '../protocol/limits.ts';
-import { Company } from './company.ts';
+import { Company, mayWait } from './company.ts';
 import { readJob } from './job.ts';
 import { Claims, type Wish } from './ledger-claims.ts';
 import { Homes } from './ledger-homes.ts';
 import { LostLeases, type LeaseName } from './ledger-losses.ts';
-import { AddedInputs, addItems, type Added } from './ledger-inputs.ts';
+import { AddedInputs, addItems, nameLookup, type Added } from './ledger-inputs.ts';
 import { ShardLog } from './ledger-shard.ts';
 import {
   freshCounters,
@@ -88,7 +88,7 @@ export class Ledger {
     this.#size = members.length;
     this.#view = view;
     this.#isNamed = options.isNamed ?? false;
-    this.company = new Company(ports.clock, options.isBusy ?? (() => false));
+    this.company = new Company(ports.clock, options.companyMs ?? (() => 0));
     invariant(this.#rank >= 0, 'the writer is a member of its view');
     this.lost = new LostLeases(incarnation, ports.clock);
     const context: LedgerContext = {
@@ -119,19 +119,16 @@ export class Ledger {
     this.#logs = Array.from({ length: shards }, (_, shard) => new ShardLog(context, shard, writer));
     this.homes = new Homes(this.#logs, { rank: this.#rank, size: this.#size });
     this.claims = new Claims({
-      logs: this.#logs,
       ...{ incarnation, maxAttempts: options.maxAttempts, round: options.round },
       clock: ports.clock,
       members: () => this.#members,
-      order: () => this.#claimOrder(),
-      isHome: (log) => this.homes.worksFirstIn(log.state.shard),
-      hintOf: (log) => this.homes.hintOf(log),
+      homes: this.homes,
       submit: (log, request) => this.#submit(log, request),
     });
   }
 
   /**
-   * Reads every log as freshly listed, and fences this master's share of the shards: no master of an earlier
+   * Reads the logs as freshly listed, and fences this master's share of the shards: no master of an earlier
    * view writes there any more, and its leases are expired, in all shards once every member has recovered.
    */
   async recover(): Promise<void> {
@@ -141,15 +138,28 @@ export class Ledger {
       const job = this.#options.origin === undefined ? await readJob(this.#ports, epoch) : null;
       const origin = this.#options.origin ?? job?.incarnation ?? '';
       if (job !== null) this.#isNamed = job.items === 'named';
-      const isNew = this.#members.has(origin) && this.#options.isFounded === true;
+      const isNew = this.#members.has(origin) && this.isFounder;
+      const isPutOff = isNew || isFollower(this.#rank);
       for (const log of this.#logs)
-        await log.recover(origin, isNew && !this.homes.isOwn(log.state.shard));
-      this.addedInputs.begin(this.#members.has(origin) ? 0 : this.counts().items);
+        await log.recover(origin, isPutOff && !this.homes.isOwn(log.state.shard));
+      if (isNew || !isPutOff)
+        this.addedInputs.begin(this.#members.has(origin) ? 0 : this.counts().items);
     } catch (error) {
       this.#fail(error);
       throw error;
     }
     await this.fence();
+  }
+
+  /** Before inputs are added: the logs that `recover` has put off. */
+  async recoverRest(): Promise<void> {
+    if (this.addedInputs.isRead) return;
+    await this.refresh();
+    this.addedInputs.begin(this.counts().items);
+  }
+
+  get isFounder(): boolean {
+    return this.#options.isFounded === true;
   }
 
   /**
@@ -169,12 +179,7 @@ export class Ledger {
 
   /** What the registers say that this master reads, by rank; null where nothing is said. */
   hear(words: readonly (WorkWord | null)[]): void {
-    if (!this.homes.hear(words)) return;
-    const atMs = this.#ports.clock.now();
-    for (const [rank, member] of [...this.#members].entries()) {
-      const told = this.homes.standingOf(rank);
-      if (told !== null) this.claims.fitness.hear(member, { ...told, atMs });
-    }
+    if (this.homes.hear(words)) this.claims.hear();
   }
 
   /**
@@ -215,12 +220,15 @@ export class Ledger {
 
   /**
    * Looks at one shard, in turn of those in which this master holds leases: whoever takes leases back is no
-   * member and announces nothing.
+   * member and announces nothing. A transaction of the last `freshMs` has shown as much.
    */
-  async glance(): Promise<void> {
+  async glance(freshMs = 0): Promise<void> {
     this.#checkAlive();
     const { incarnation } = this.#options;
-    const holding = this.#logs.filter(({ state }) => leasesOf(state, incarnation).length > 0);
+    const sinceMs = this.#ports.clock.now() - freshMs;
+    const holding = this.#logs.filter(
+      ({ state, writtenAtMs }) => writtenAtMs <= sinceMs && leasesOf(state, incarnation).length > 0,
+    );
     if (holding.length > 0) await holding[this.#glanced++ % holding.length]?.refresh();
   }
 
@@ -264,13 +272,8 @@ export class Ledger {
     return outcomes.filter(({ kind }) => kind === 'moved').length;
   }
 
-  /** Whether an item, open or finished, has the name: as the ledger is known now. */
   nameLookup(): (name: string) => boolean {
-    const known = this.#logs.map((log) => log.state.items.names());
-    return (name) => {
-      const digest = nameDigest(name).toString('hex');
-      return known.some((names) => names.has(digest));
-    };
+    return nameLookup(this.#logs);
   }
 
   /**
@@ -280,14 +283,6 @@ export class Ledger {
   async claim(count: number, wish: Wish = 'any'): Promise<Lease[]> {
     this.#checkAlive();
     return this.claims.take(count, wish);
-  }
-
-  /**
-   * Starts at the own rank, so that masters spread over the shards, and stays there: what is taken from one
-   * shard ends in one, in few transactions.
-   */
-  #claimOrder(): ShardLog[] {
-    return this.#logs.map((_, index) => this.#log((this.#rank + index) % this.#logs.length));
   }
 
   /** The attempt is over and left nothing to publish. */
@@ -435,6 +430,7 @@ export class Ledger {
 
   #submit(log: ShardLog, request: Request): Promise<Outcome> {
     this.#checkAlive();
+    if (!mayWait(request)) this.company.hurry();
     return log.submit(request);
   }
 

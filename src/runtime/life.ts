@@ -18,6 +18,7 @@ import {
   type MasterState,
   type Wish,
 } from '../protocol/master-rules.ts';
+import { isAskedToStop } from './enter.ts';
 import { JobWork } from './job-work.ts';
 import { noFiles, type ProvedFiles } from './litmus-descriptors.ts';
 import type { FirstError, Membership } from './membership.ts';
@@ -144,11 +145,20 @@ export class Life {
       );
   }
 
+  /** The view before is worked in only while its proof stands, and this master was not asked to stop. */
+  checkCarrying(): void {
+    if (!this.current.carriesOn) return;
+    if (this.reliance?.isReliable !== true || isAskedToStop(this.start.control))
+      this.happens({ kind: 'halted' });
+  }
+
   /** Resolves when something may be started or become visible. Rejects when it never will be. */
   async permit(): Promise<void> {
     for (;;) {
       this.start.own.checkSilence();
       if (this.failure.error !== null) throw this.failure.error;
+      this.checkCarrying();
+      if (this.current.carriesOn) return;
       if (this.current.stage === 'working') {
         if (this.reliance?.isReliable === true) return;
         this.doubt(new FlockstepError('E_CONTROL', "the lock's proof has run out"));

@@ -7,15 +7,15 @@ import type { Membership } from './membership.ts';
 import type { Ledger } from './ledger.ts';
 import type { Life } from './life.ts';
 import type { QuiescenceProof } from './options.ts';
-import { hasReadHome, saysSame, type WorkWord } from '../protocol/homes.ts';
+import { hasReadHome, type WorkWord } from '../protocol/homes.ts';
 import { HEARTBEAT_MS } from '../protocol/limits.ts';
-import { nextLookMs, type Pace } from '../protocol/pace.ts';
+import { BUSY_LOOK_MS, nextLookMs, type Pace } from '../protocol/pace.ts';
 import type { View } from '../protocol/records.ts';
 import { isLeaving, stopOf, type Wish } from '../protocol/master-rules.ts';
 import { allLeave } from '../protocol/view-change.ts';
 import { Attention } from './attention.ts';
 import type { RootBell } from './bell.ts';
-import { paceOf } from './pace.ts';
+import { crowdMsOf, paceOf } from './pace.ts';
 import { Quiescence } from './quiescence.ts';
 import type { Renewal } from './renewal.ts';
 import { busyOfAll } from './shown.ts';
@@ -24,13 +24,12 @@ import { elapsedMs } from './summary.ts';
 import type { ViewChange } from './view-change.ts';
 import type { Watch } from './watch.ts';
 import type { Work } from './work.ts';
+import { WorkTelling } from './work-telling.ts';
 
 /** How often a progress event is emitted. */
 const PROGRESS_MS = 500;
 /** First look once a worker has nothing to do, or the others are awaited: news may come any moment. */
 const AWAITED_LOOK_MS = 25;
-/** First look of a master whose workers are all busy. Nobody waits for what it sees but people. */
-const BUSY_LOOK_MS = 1_000;
 /** A look is due also when its timer rang a little early. */
 const EARLY_MS = 10;
 /** Root lists who wants to join. */
@@ -78,7 +77,7 @@ export class MainLoop {
   private glancedAtMs = 0;
   private lookedAtMs = Number.NEGATIVE_INFINITY;
   private progressAtMs = 0;
-  private toldAtMs = 0;
+  private readonly telling: WorkTelling;
   private readonly attention = new Attention();
   /** This turn came before its time. */
   private isWoken = true;
@@ -92,6 +91,7 @@ export class MainLoop {
     this.context = context;
     this.ledger = ledger;
     this.work = work;
+    this.telling = new WorkTelling({ ...context, work, ledger });
     this.pace = () => paceOf(membership);
     this.quiescence = new Quiescence({
       rank: membership.rank,
@@ -108,8 +108,7 @@ export class MainLoop {
 
   /** Masters may be taken in: nobody is asked whether the job is over, and it is not being stopped. */
   get mayJoin(): boolean {
-    const { renewal, life } = this.context;
-    return !this.quiescence.prepared && renewal?.inFlight !== true && stopOf(life.state) === null;
+    return !this.quiescence.prepared && stopOf(this.context.life.state) === null;
   }
 
   /** The view is over: a probe that was open in it is none any more. */
@@ -151,7 +150,7 @@ export class MainLoop {
     // The last positions may have come while we slept: peers count by them.
     this.publishWork();
     await renewal?.settled();
-    this.work.endImport();
+    this.work.imports.end();
     await life.job.importsDone();
     if (failure.error !== null) throw failure.error;
     this.progress(true);
@@ -196,8 +195,10 @@ export class MainLoop {
       change?.isRoused === true ||
       membership.control.calls !== undefined ||
       hasCalls() ||
-      this.work.needsNames ||
+      this.work.imports.awaitsOthers ||
+      this.work.imports.needsNames ||
       this.work.starving ||
+      this.work.failures.isNear ||
       this.isWorkless
     );
   }
@@ -212,7 +213,7 @@ export class MainLoop {
       return HEARTBEAT_MS;
     const isAwaited = this.isAwaiting || (membership.rank === 0 && this.ledger.homes.isAnyHungry);
     const mostMs = membership.rank === 0 ? beatMs : lookMs;
-    const leastMs = Math.min(mostMs, isAwaited ? AWAITED_LOOK_MS : BUSY_LOOK_MS);
+    const leastMs = Math.max(crowdMsOf(membership), isAwaited ? AWAITED_LOOK_MS : BUSY_LOOK_MS);
     return nextLookMs(this.attention.waitedMs(now), { leastMs, mostMs });
   }
 
@@ -223,12 +224,13 @@ export class MainLoop {
     const now = ports.clock.now();
     this.noteNews(now);
     const isDue = now - this.lookedAtMs >= this.lookMs(now) - EARLY_MS;
-    if (!isDue && !(this.isWoken && this.isAwaiting)) return;
+    const isEager = this.isWoken && this.isAwaiting && crowdMsOf(membership) === 0;
+    if (!isDue && !isEager) return;
     this.lookedAtMs = now;
-    if (rank === 0) await readBeforehand(ports, peers.followed);
+    const silentMs = options.memberTtlMs / 4;
+    await readBeforehand(ports, peers.due(now, silentMs));
     if (membership.control.calls !== undefined) peers.pollAll();
-    else
-      peers.look(now, { silentMs: options.memberTtlMs / 4, all: life.state.stage !== 'working' });
+    else peers.look(now, { silentMs, all: life.state.stage !== 'working' });
     const words: (WorkWord | null)[] = [];
     for (const each of rank === 0 ? peers.ranks : [0])
       words[each] = peers.frame(each)?.work ?? null;
@@ -355,7 +357,7 @@ export class MainLoop {
     const { ledger, work } = this;
     const known = ledger.positions();
     const isKnown = (position: number, shard: number): boolean => position === known[shard];
-    const unread = ledger.homes.behind(work.needsNames);
+    const unread = ledger.homes.behind(work.imports.needsNames);
     const now = membership.ports.clock.now();
     const rareMs = Math.max(GLANCE_MS, membership.options.memberTtlMs / GLANCES_IN_TTL);
     const glanceMs = work.unbegun > 0 ? GLANCE_MS : rareMs;
@@ -363,7 +365,7 @@ export class MainLoop {
     if (unread === null && !isGlanceDue) return;
     if (unread === null) this.glancedAtMs = now;
     this.catchingUp = true;
-    const read = () => (unread === null ? ledger.glance() : ledger.catchUp(unread));
+    const read = () => (unread === null ? ledger.glance(glanceMs) : ledger.catchUp(unread));
     void this.background(read).finally(() => {
       this.catchingUp = false;
       // A glance that found nothing wakes nobody.
@@ -371,56 +373,15 @@ export class MainLoop {
     });
   }
 
-  /** What the others have added by now is known here; whatever is missing is added. */
+  /** All shares are added: so is whatever they have missed. */
   private followImports(): void {
     const { life } = this.context;
-    if (!this.work.awaitsOthers || !life.job.hasImported || this.catchingUp) return;
-    const { homes } = this.ledger;
-    if (homes.all?.imported !== true || homes.behind(true) !== null) return;
-    life.job.lookAgain();
+    if (!this.work.imports.awaitsOthers || !life.job.hasImported) return;
+    if (this.ledger.homes.all?.imported === true) life.job.lookAgain();
   }
 
   private publishWork(): void {
-    const { membership, life } = this.context;
-    const { work, ledger } = this;
-    const { own, incarnation, peers, ports, rank } = membership;
-    if (!life.job.isReady) return;
-    const { published, failed, attempts } = work.counters;
-    const { fitness } = ledger.claims;
-    const isSettled = work.settled && !life.job.isBusy && ledger.homes.behind(false) === null;
-    const word: WorkWord = {
-      idle: this.isWorkless,
-      // Of root all that anybody wrote; of the others what they have read or written.
-      positions: rank === 0 ? ledger.homes.horizon() : ledger.positions(),
-      // Zero only when nothing at all is under way here: root waits for it when the job is drained.
-      active: isSettled ? 0 : Math.max(1, work.active),
-      unbegun: work.unbegun,
-      imported: life.job.hasImported,
-      published,
-      failed,
-      attempts,
-      hungry: work.hungry,
-      taken: fitness.standingOf(incarnation).taken,
-      failing: fitness.isFailing(incarnation),
-      ...ledger.homes.home(),
-      shown: work.shown.word(work.active),
-    };
-    const isCalling = (each: number): boolean => (peers.frame(each)?.calls ?? null) !== null;
-    const mail = { calling: peers.ranks.filter(isCalling), mailed: this.context.hasMailboxes() };
-    const next = rank === 0 ? { ...word, ...ledger.homes.together(word, mail) } : word;
-    const told = own.current.work;
-    if (saysSame(next, told)) return own.note({ work: next });
-    const isAwaited =
-      next.active === 0 ||
-      work.hungry > 0 ||
-      ledger.homes.isAnyHungry ||
-      told?.imported !== next.imported ||
-      stopOf(life.state) !== null;
-    // While all are busy only people wait for the numbers.
-    const now = ports.clock.now();
-    if (!isAwaited && now - this.toldAtMs < BUSY_LOOK_MS) return own.note({ work: next });
-    this.toldAtMs = now;
-    own.update({ work: next });
+    if (this.context.life.job.isReady) this.telling.tell(this.isWorkless);
   }
 
   private progress(last = false): void {
@@ -442,7 +403,8 @@ export class MainLoop {
       leased: counts.leased,
       active,
       ...(running === null ? {} : { running }),
-      firstOpen: () => (life.job.hasImported && !work.awaitsOthers ? ledger.homes.firstOpen() : 0),
+      firstOpen: () =>
+        life.job.hasImported && !work.imports.awaitsOthers ? ledger.homes.firstOpen() : 0,
     });
   }
 }

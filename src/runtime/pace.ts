@@ -1,5 +1,6 @@
 /** The pace at which a member writes and reads registers, by what reading one costs. */
-import { paceFor, type Pace } from '../protocol/pace.ts';
+import { crowdNapMs, paceFor, type Pace } from '../protocol/pace.ts';
+import type { ViewMembership } from './membership.ts';
 import type { ControlOptions, ControlPorts } from './options.ts';
 
 export const paceOf = ({
@@ -9,6 +10,10 @@ export const paceOf = ({
   readonly options: Pick<ControlOptions, 'memberTtlMs'>;
   readonly ports: Pick<ControlPorts, 'readsQuickly'>;
 }): Pace => paceFor(options.memberTtlMs, ports.readsQuickly?.() ?? true);
+
+/** The least pause of one of many masters that ask a server; else 0. */
+export const crowdMsOf = ({ view, rank, ports }: ViewMembership): number =>
+  ports.readsQuickly?.() === true ? 0 : crowdNapMs(view.members.length, rank);
 
 /** By then the commands of a master that was killed have ended too. */
 const GONE_MS_MIN = 3_000;

@@ -26,7 +26,13 @@ const TRAIL_NAME = /^[1-9][0-9]{0,15}\.json$/;
 /** More names than a master ever leaves behind are not of its making. */
 const TRAIL_NAMES_MAX = 512;
 
+/** Of a crowd whose root is silent, each looks at so many members before it. */
+const SENIORS = 3;
+
 const BLANK: LineReading = { kind: 'blank' };
+
+export const hasEnded = (frame: Frame | null): boolean =>
+  frame?.lifecycle === 'left' || frame?.lifecycle === 'failed';
 
 export class PeerRegister {
   readonly incarnation: string;
@@ -266,7 +272,13 @@ export class PeerRegister {
  */
 export class Peers {
   readonly ranks: readonly number[];
+  /** Of this master: the one that the peers leave out. */
+  readonly ownRank: number;
   private readonly registers: ReadonlyMap<number, PeerRegister>;
+  private readonly byIncarnation: ReadonlyMap<string, PeerRegister>;
+  /** The members just before this one, but root. */
+  private readonly seniors: readonly PeerRegister[];
+  private seniorsSinceMs: number | null = null;
   private readonly view: number | null;
   /** Since when all are looked at by a member that is not root; null: root's register alone. */
   private allSinceMs: number | null = null;
@@ -277,6 +289,14 @@ export class Peers {
     this.registers = registers;
     this.view = view;
     this.ranks = [...registers.keys()].toSorted((a, b) => a - b);
+    this.byIncarnation = new Map([...registers.values()].map((each) => [each.incarnation, each]));
+    this.ownRank = this.ranks.filter((rank, index) => rank === index).length;
+    const before = this.ranks.slice(1, this.ownRank);
+    this.seniors = before.slice(-SENIORS).map((rank) => this.get(rank));
+  }
+
+  get isCrowd(): boolean {
+    return this.ranks.length >= MASTERS_INLINE_MAX;
   }
 
   get(rank: number): PeerRegister {
@@ -302,9 +322,7 @@ export class Peers {
 
   /** The register of an incarnation, or null when it is no peer. */
   of(incarnation: string): PeerRegister | null {
-    for (const register of this.registers.values())
-      if (register.incarnation === incarnation) return register;
-    return null;
+    return this.byIncarnation.get(incarnation) ?? null;
   }
 
   frame(rank: number): Frame | null {
@@ -316,6 +334,19 @@ export class Peers {
     for (const register of this.registers.values()) register.poll();
   }
 
+  /** Polls all, but of a crowd only those who are watched; their ranks. */
+  pollNear(): readonly number[] {
+    const ranks = this.isCrowd ? this.watched : this.ranks;
+    for (const rank of ranks) this.get(rank).poll();
+    return ranks;
+  }
+
+  /** What the next look is going to read. */
+  due(now: number, silentMs: number): readonly PeerRegister[] {
+    const isAll = this.allSinceMs !== null && now - this.allAtMs >= silentMs / 4;
+    return isAll ? [...this.registers.values()] : this.followed;
+  }
+
   /**
    * One look. All are looked at where root was silent for `silentMs`, and where that is asked for and they are few:
    * each of many masters would read what each other one writes.
@@ -324,20 +355,30 @@ export class Peers {
     const { root } = this;
     if (root === null) return this.pollAll();
     root.poll();
-    const hasEnded = root.frame?.lifecycle === 'left' || root.frame?.lifecycle === 'failed';
-    const isAsked = all && this.ranks.length < MASTERS_INLINE_MAX;
-    if (!isAsked && !hasEnded && root.stillForMs(now) < silentMs) {
+    const isAsked = all && !this.isCrowd;
+    if (!isAsked && !hasEnded(root.frame) && root.stillForMs(now) < silentMs) {
       this.allSinceMs = null;
+      this.seniorsSinceMs = null;
       return;
     }
-    if (this.allSinceMs !== null && now - this.allAtMs < silentMs / 4) return;
+    const isLooking = (this.allSinceMs ?? this.seniorsSinceMs) !== null;
+    if (isLooking && now - this.allAtMs < silentMs / 4) return;
     this.allAtMs = now;
+    if (this.isCrowd && this.allSinceMs === null && this.hasLiveSenior(now, silentMs)) return;
     const others = this.ranks.filter((rank) => rank !== 0);
     for (const rank of others) this.get(rank).poll();
     if (this.allSinceMs !== null) return;
-    this.allSinceMs = now;
     // What was written since the last look, whenever that was, is no sign of life.
     for (const rank of others) this.get(rank).restartClock();
+    this.allSinceMs = Math.max(now, ...others.map((rank) => this.get(rank).movedAt));
+  }
+
+  /** Then that one, or one before it, looks at all and proposes the next view. */
+  private hasLiveSenior(now: number, silentMs: number): boolean {
+    const sinceMs = (this.seniorsSinceMs ??= now);
+    const isLive = (senior: PeerRegister): boolean =>
+      !hasEnded(senior.poll()) && Math.min(now - sinceMs, senior.stillForMs(now)) < silentMs;
+    return this.seniors.map(isLive).includes(true);
   }
 
   /** Whether this member was seen to move since all are looked at, or always is. */

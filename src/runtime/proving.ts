@@ -18,7 +18,6 @@ import type { Exchange } from '../protocol/exchange-port.ts';
 import { layout } from '../protocol/layout.ts';
 import { LOCK_HOLDERS_MAX, RECORD_BYTES_MAX, VISIBILITY_DEADLINE_MS } from '../protocol/limits.ts';
 import { proofMs } from '../protocol/litmus.ts';
-import { crowdNapMs } from '../protocol/pace.ts';
 import { renewalTiming } from '../protocol/renewal-rules.ts';
 import { withLikelyCause } from '../protocol/mount-findings.ts';
 import { failedResult, type QualificationResult } from '../protocol/qualification.ts';
@@ -30,6 +29,7 @@ import { qualify } from './litmus.ts';
 import { noFiles, type ProvedFiles } from './litmus-descriptors.ts';
 import { quietly, type ViewMembership } from './membership.ts';
 import { createNonceFiles, type NonceFiles } from './nonce-files.ts';
+import { crowdMsOf } from './pace.ts';
 import { Renewal } from './renewal.ts';
 import { reachOf } from './reach.ts';
 import { measureVisibility } from './visibility.ts';
@@ -123,7 +123,7 @@ export class Proving {
   /** By the slowest round trip that a master has told, if every master is a client of its own. */
   private neededMs(locks: number): number {
     return proofMs(
-      locks,
+      { locks, masters: this.context.membership.view.members.length },
       Math.max(...[...this.known.values()].map((each) => each.roundTripMs ?? 0)),
     );
   }
@@ -145,7 +145,7 @@ export class Proving {
         wakeup,
         ...(interrupted === undefined ? {} : { interrupted }),
         ...(countsFailure === undefined ? {} : { countsFailure }),
-        crowdMs: ports.readsQuickly?.() === true ? 0 : crowdNapMs(view.members.length, rank),
+        crowdMs: crowdMsOf(membership),
         // Work goes on while a proof is renewed.
         ...(generation === 0n ? {} : { napShare: RENEWAL_NAP_SHARE }),
       },

@@ -158,7 +158,7 @@ class QualificationStay {
     const watch = new Watch(membership);
     watch.restart();
     while (renewal.generation < BigInt(this.renewals)) {
-      peers.pollAll();
+      peers.pollNear();
       await watch.check();
       if (failure.error !== null) throw failure.error;
       if (control.drain.aborted || control.now.aborted)

@@ -78,6 +78,7 @@ export class Session {
     await term.end();
     if (life.failure.error !== null) throw life.failure.error;
     this.takeShares(view);
+    life.job.ledger?.homes.forgetPending();
     const next = await nextMembership(membership, view, life.job.hasImported);
     this.membership = next;
     life.happens({ kind: 'entered' });

@@ -11,8 +11,7 @@ import type { LedgerContext } from './ledger-types.ts';
 import { isPassing } from './patience.ts';
 
 const PAUSE_MS_MAX = 16;
-/** A server that needs so long to answer is busy: a pause is as long as so many answers then. */
-const BUSY_MS = 25;
+/** Whoever has the lock needs several answers of the server for its transaction. */
 const ANSWERS = 4;
 
 export const releaseShardLock = async (
@@ -74,7 +73,7 @@ export const acquireShardLock = async (
       break;
     }
     const jitter = Number.parseInt(ports.random.hex(1), 16) / 256;
-    const longerMs = answerMs < BUSY_MS ? pauseMs : ANSWERS * answerMs;
+    const longerMs = Math.max(pauseMs, ANSWERS * answerMs);
     await ports.clock.sleep(longerMs * (0.5 + jitter));
   }
   await releaseShardLock(context, shard, descriptor);

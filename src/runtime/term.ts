@@ -3,15 +3,15 @@
  * them, until the job ends or the view changes.
  *
  * Guarantee: nothing of the work rests on a view before all its members have proved the lock in it,
- * nor after its proof ran out; whatever is under way in a view that is over is cut and counts for
+ * nor after its proof ran out; exchanges of a view that is over are cut and count for
  * nothing. Not guaranteed: that a view comes to be proved. When its members do not hear each other,
  * the next one is tried, and after some of those the job ends.
  */
 import { FlockstepError, isFlockstepError, messageOf } from '../errors.ts';
 import { configurationDigest } from '../protocol/configuration.ts';
-import { shareOf } from '../protocol/input-share.ts';
-import { shardsFor } from '../protocol/limits.ts';
-import { crowdNapMs } from '../protocol/pace.ts';
+import { isFollower, shareOf } from '../protocol/input-share.ts';
+import { SHARDS_MAX, shardsFor } from '../protocol/limits.ts';
+import { crowdBeatMs } from '../protocol/pace.ts';
 import type { View } from '../protocol/records.ts';
 import { isLeaving, stopOf } from '../protocol/master-rules.ts';
 import { endsJob } from '../protocol/view-change.ts';
@@ -73,7 +73,11 @@ export class Term implements Reliance {
         : new ViewChange({
             membership,
             settled: () => life.job.work?.settled ?? true,
-            mayJoin: () => this.loop?.mayJoin === true && life.state.stage === 'working',
+            mayJoin: () =>
+              this.loop?.mayJoin === true &&
+              life.state.stage === 'working' &&
+              this.proving.renewal?.inFlight !== true,
+            mayComeAlong: () => this.loop?.mayJoin === true,
             past: life.past,
           });
     this.bell = new RootBell(membership.ports.directory, membership.view, membership.incarnation);
@@ -112,7 +116,7 @@ export class Term implements Reliance {
     }
   }
 
-  /** Ends this view's part: what is under way in it counts for nothing, and nothing new begins. */
+  /** Ends this view's part: its votes and renewals count for nothing. */
   async end(): Promise<void> {
     const { membership } = this;
     this.loop?.release();
@@ -165,18 +169,21 @@ export class Term implements Reliance {
 
   /** The others are watched also while this master waits for them. */
   private async lookOut(signal: AbortSignal): Promise<void> {
-    const { peers, ports, options, rank } = this.membership;
+    const { peers, ports, options, view } = this.membership;
+    const pauseMs = Math.max(LOOK_MS, crowdBeatMs(view.members.length, paceOf(this.membership)));
     while (!signal.aborted && this.isPresent && this.life.failure.error === null) {
       try {
-        if (peers.root === null) await readBeforehand(ports, peers.followed);
-        peers.look(ports.clock.now(), { silentMs: options.memberTtlMs / 4, all: true });
+        const silentMs = options.memberTtlMs / 4;
+        await readBeforehand(ports, peers.due(ports.clock.now(), silentMs));
+        peers.look(ports.clock.now(), { silentMs, all: true });
         this.move(await this.watch.check({ opening: this.life.state.stage === 'opening' }));
       } catch (error) {
         this.life.fatal(error);
       }
+      this.life.checkCarrying();
       const why = this.whyCut();
       if (why !== '') this.cutNow(new FlockstepError('E_CONTROL', why));
-      else await ports.clock.sleep(Math.max(LOOK_MS, crowdNapMs(peers.ranks.length, rank)), signal);
+      else await ports.clock.sleep(pauseMs, signal);
     }
     ports.wakeup.nudge();
   }
@@ -202,7 +209,7 @@ export class Term implements Reliance {
       const opened = await openJob(ports.directory, {
         epoch: view.epoch,
         shards: options.shards,
-        shardsOfNew: shardsFor(options.size),
+        shardsOfNew: options.join === undefined ? shardsFor(options.size) : SHARDS_MAX,
         configuration: configurationDigest(options),
         incarnation,
         items: options.oncePerContent === true ? 'content' : 'named',
@@ -214,6 +221,7 @@ export class Term implements Reliance {
     const jobRound = await readRound(ports, epoch, round ?? 1);
     life.job.open({ shards, ...jobRound }, membership);
     await proving.prepareRenewal();
+    life.happens({ kind: 'halted' });
     if (isFounded)
       await agree({ exchange, rank, failure }, 'start', async () => {
         // Cut: the exchange that follows ends at once, and nobody has failed.
@@ -228,13 +236,15 @@ export class Term implements Reliance {
 
   private begin(round: JobRound): void {
     const { life, membership } = this;
-    const { view, rank } = membership;
+    const { view, rank, peers } = membership;
     life.rest(this);
     if (life.job.hasBegun) return;
     if (rank === 0) life.job.beginRound(round);
-    // Who joins may bring inputs of its own: all that it sees, once per content.
-    const isFounder = view.cause.kind === 'founded';
-    life.job.scan(isFounder ? shareOf(rank, view.members.length) : { rank: 0, size: 1 });
+    // Who joins may bring inputs of its own. Those of root are not read once more by each of a crowd.
+    const sources = life.job.work?.imports.sources;
+    const hasRoots = sources !== undefined && sources === peers.root?.frame?.work?.sources;
+    const shares = view.cause.kind === 'founded' || (hasRoots && isFollower(rank));
+    life.job.scan(shares ? shareOf(rank, view.members.length) : { rank: 0, size: 1 });
   }
 
   get view(): View {
@@ -261,14 +271,15 @@ export class Term implements Reliance {
   private async awaitChange(cause: unknown): Promise<void> {
     const { life, membership } = this;
     const { peers, ports, options } = membership;
-    peers.pollAll();
+    const near = peers.pollNear();
     const now = ports.clock.now();
     const isStill = (rank: number): boolean =>
       peers.get(rank).stillForMs(now) >= options.memberTtlMs / 3;
     const error = isFlockstepError(cause)
       ? cause
       : new FlockstepError('E_CONTROL', messageOf(cause));
-    life.doubt(error, peers.ranks.some(isStill));
+    // In a crowd only root knows whether all are there.
+    life.doubt(error, near.length < peers.ranks.length || near.some(isStill));
     while (this.isPresent && life.failure.error === null) {
       await ports.clock.sleep(LOOK_MS);
       life.happens({ kind: 'time', nowMs: ports.clock.now() });
@@ -424,7 +435,7 @@ export class Term implements Reliance {
       peers.get(each).stillForMs(ports.clock.now()) > options.memberTtlMs;
     const awaited = rank === 0 ? peers.ranks : [0];
     if (!awaited.some(isLost)) return false;
-    peers.pollAll();
+    peers.pollNear();
     return awaited.some(isLost);
   }
 }

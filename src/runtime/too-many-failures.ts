@@ -12,6 +12,11 @@ export class TooManyFailures {
     this.limit = limit === undefined ? null : new FailureLimit(limit);
   }
 
+  /** All commands fail here: the counts of all masters are wanted at once. */
+  get isNear(): boolean {
+    return this.limit !== null && this.ledger.claims.isFailing;
+  }
+
   /** Why the job is to stop, or null. */
   tooMany(): FlockstepError | null {
     const { ledger } = this;

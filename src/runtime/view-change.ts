@@ -25,11 +25,12 @@ import type { ViewMembership } from './membership.ts';
 import { isSilentForGood, paceOf } from './pace.ts';
 import type { PastMembers } from './past-members.ts';
 import type { PeerRegister } from './peers.ts';
+import { readBeforehand } from './side-by-side.ts';
 
 /** Candidates that come within this time of each other are taken in together. */
 const BATCH_MS = 250;
 /**
- * Nothing begins while a view is opened. So after one that changed the members, others who come or go wait, for so
+ * Each view costs a proof. So after one that changed the members, others who come or go wait, for so
  * many times as long as that took: then they change the view together.
  */
 const CALM_SHARE = 10;
@@ -46,6 +47,8 @@ export interface ViewChangeContext {
   readonly settled: () => boolean;
   /** Masters may be taken in now. */
   readonly mayJoin: () => boolean;
+  /** They may come along with a change that has to be anyway. */
+  readonly mayComeAlong: () => boolean;
   /** Whom no view takes in again. */
   readonly past: PastMembers;
 }
@@ -53,6 +56,7 @@ export interface ViewChangeContext {
 export class ViewChange {
   private readonly context: ViewChangeContext;
   private readonly candidates: Candidates;
+  private readonly timing: string;
   private sinceMs: number | null = null;
   private joinSinceMs: number | null = null;
   private suspendedSinceMs: number | null = null;
@@ -64,6 +68,7 @@ export class ViewChange {
     const { ports, own, view } = context.membership;
     this.openedFromMs = ports.clock.now();
     this.context = context;
+    this.timing = timingDigest(context.membership.options);
     this.candidates = new Candidates(ports, own, view, context.past);
   }
 
@@ -82,27 +87,52 @@ export class ViewChange {
     const { membership } = this.context;
     const { view, incarnation, options, own, peers } = membership;
     if (this.context.mayJoin()) this.openSinceMs ??= now;
+    // Most looks of most members end here.
+    const [root] = view.members;
+    if (peers.root !== null && root !== undefined && this.state(root, now) === 'here') {
+      this.sinceMs = null;
+      return false;
+    }
     const members = this.members(now);
     if (!this.isLeading(members)) {
       this.sinceMs = null;
       return false;
     }
-    const joiners = this.joiners(now);
     const requalify = this.requalify(now, members);
+    const isUrgent = requalify || members.some(({ state }) => state === 'lost');
+    const joiners = await this.joiners(now, members, isUrgent);
     const change = neededChange({ view, members, joiners, requalify });
     if (change === null) {
       this.sinceMs = null;
       return false;
     }
-    const isUrgent = requalify || change.cause.evicted.length > 0;
     if (!isUrgent && this.isCalm(now)) return false;
     this.sinceMs ??= now;
+    if (this.awaitsLosses(now, members, this.sinceMs)) return false;
     const turnMs = options.memberTtlMs * TURN_SHARE;
     if (peers.root !== null && now < this.sinceMs + turnOf(members, incarnation) * turnMs)
       return false;
     if (own.isSilent) return false;
     await this.propose(change);
     return true;
+  }
+
+  /** Hosts that failed together gave their last signs up to a heartbeat apart: a crowd drops them in one view. */
+  private awaitsLosses(now: number, members: readonly MemberSight[], sinceMs: number): boolean {
+    const { membership } = this.context;
+    const { peers, options } = membership;
+    const { beatMs } = paceOf(membership);
+    if (!peers.isCrowd || peers.root !== null || now - sinceMs >= beatMs) return false;
+    return this.staying(members).some(
+      (each) => each.stillForMs(now) > options.memberTtlMs - beatMs,
+    );
+  }
+
+  private staying(members: readonly MemberSight[]): PeerRegister[] {
+    const { peers } = this.context.membership;
+    return members
+      .filter(({ state }) => state !== 'lost' && state !== 'gone')
+      .flatMap(({ member }) => peers.of(member.incarnation) ?? []);
   }
 
   private isCalm(now: number): boolean {
@@ -156,12 +186,17 @@ export class ViewChange {
     return frame.view === view.view && frame.work?.active === 0 ? 'leaving' : 'settling';
   }
 
-  private joiners(now: number): Roster[] {
-    const { membership, mayJoin } = this.context;
+  private async joiners(
+    now: number,
+    members: readonly MemberSight[],
+    isUrgent: boolean,
+  ): Promise<Roster[]> {
+    const { membership, mayJoin, mayComeAlong } = this.context;
     const { options, rank, view, clusterKey } = membership;
-    if (rank !== 0 || !mayJoin()) return [];
+    if (rank !== 0 || !mayComeAlong()) return [];
+    await readBeforehand(membership.ports, this.candidates.registers);
     const candidates = this.candidates.look(options.memberTtlMs);
-    const joiners = fittingJoiners(view, { timing: timingDigest(options), clusterKey }, candidates);
+    const joiners = fittingJoiners(view, { timing: this.timing, clusterKey }, candidates);
     if (joiners.length === 0) {
       this.joinSinceMs = null;
       return [];
@@ -169,8 +204,11 @@ export class ViewChange {
     this.joinSinceMs ??= now;
     const { peers } = membership;
     const doubtMs = Math.max(DOUBT_MS_MIN, MISSED_BEATS * paceOf(membership).beatMs);
-    const isDoubtful = peers.ranks.some((each) => peers.get(each).stillForMs(now) > doubtMs);
-    return now - this.joinSinceMs >= BATCH_MS && !isDoubtful ? joiners : [];
+    // A view of a crowd is dear: each member has given a sign of life since.
+    const waitedMs = now - this.joinSinceMs;
+    const silentMs = peers.isCrowd && !isUrgent ? Math.min(doubtMs, waitedMs) : doubtMs;
+    if (this.staying(members).some((each) => each.stillForMs(now) > silentMs)) return [];
+    return isUrgent || (mayJoin() && waitedMs >= BATCH_MS) ? joiners : [];
   }
 
   /**

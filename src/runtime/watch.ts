@@ -67,7 +67,9 @@ export class Watch {
     const { peers, ports, view, options } = this.membership;
     const now = ports.clock.now();
     const { beatMs, lookMs } = paceOf(this.membership);
-    if (now - this.lookedAtMs > SELF_STOPPED_MS + lookMs) this.restart();
+    // To read the registers of a crowd takes its time, the more so on a busy server.
+    const readingMs = peers.isCrowd ? options.memberTtlMs / 4 : 0;
+    if (now - this.lookedAtMs > SELF_STOPPED_MS + lookMs + readingMs) this.restart();
     this.lookedAtMs = now;
     if (!opening) this.checkFailures();
     const isTold = peers.ranks.some((rank) => (peers.get(rank).frame?.view ?? 0) > view.view);

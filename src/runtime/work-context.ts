@@ -11,12 +11,14 @@ export interface WorkContext {
   /** Of this host, for people. */
   readonly host?: string;
   readonly clock: Clock;
+  /** File calls go to a server. */
+  readonly asksServer?: () => boolean;
   readonly corpus: CorpusPort;
   readonly pool: WorkerPool;
   readonly ledger: Ledger;
   readonly emit: (event: MasterEvent) => void;
   /**
-   * Resolves when something may be started or become visible; waits while the view changes. Rejects
+   * Resolves when something may be started or become visible; waits while no proof stands. Rejects
    * once that will never be again: control, proof or membership was lost.
    */
   readonly permit: () => Promise<void>;

@@ -27,6 +27,9 @@ import { TooManyFailures } from './too-many-failures.ts';
 import { UnseenContents, contentPatienceMs } from './unseen.ts';
 import type { WorkContext } from './work-context.ts';
 
+/** Commands that end in the same moment share a transaction. */
+const COMPANY_MS = 80;
+
 export class Work {
   readonly counters: WorkCounters = noCounters();
   private readonly context: WorkContext;
@@ -34,7 +37,7 @@ export class Work {
   private readonly freeWorkers: number[] = [];
   private readonly running = new Map<number, Lease>();
   private queue: Lease[] = [];
-  private readonly imports: InputImport;
+  readonly imports: InputImport;
   private readonly unseen: UnseenContents;
   private readonly finishing: Finishing;
   private readonly filing: Filing;
@@ -68,6 +71,7 @@ export class Work {
     this.ahead = new Ahead({
       clock: context.clock,
       workers: context.pool.size,
+      asksServer: context.asksServer ?? (() => false),
       masters: () => context.ledger.homes.masters,
       pending: () => context.ledger.counts().pending,
     });
@@ -113,8 +117,15 @@ export class Work {
   }
 
   /** Nobody waits for the ledger: every worker has a command, or finds one in the queue. */
-  get isBusy(): boolean {
+  private get isBusy(): boolean {
     return !this.draining && (this.queue.length > 0 || this.runsFully);
+  }
+
+  /** How long a result may wait for others: longer while more of them are about to come. */
+  get companyMs(): number {
+    if (!this.isBusy) return 0;
+    const isStream = this.queue.length > 0 && !this.context.ledger.homes.isAnyHungry;
+    return isStream ? this.ahead.groupMs : COMPANY_MS;
   }
 
   private get runsFully(): boolean {
@@ -129,7 +140,7 @@ export class Work {
   get hungry(): number {
     const isBusy = !this.opened || this.draining || this.frozen || this.claiming;
     if (isBusy || this.freeWorkers.length === 0 || this.context.ledger.claims.has('any')) return 0;
-    return this.freeWorkers.length;
+    return Math.min(this.freeWorkers.length, this.context.pool.size);
   }
 
   /** Leases held here whose command has not started, and for which no worker is free. */
@@ -150,33 +161,6 @@ export class Work {
     // A master freezes only when it is idle: no transaction of its own is under way.
     if (frozen) void this.context.ledger.freeze();
     else this.context.ledger.thaw();
-  }
-
-  /**
-   * Adds a share of the inputs to the ledger; of a watched input until endImport. Asked again, it goes
-   * on with the new share. False when it was ended before all was looked at.
-   */
-  importInputs(share: { readonly rank: number; readonly size: number }): Promise<boolean> {
-    return this.imports.ask(share);
-  }
-
-  /** This master's share of the inputs was looked at, and not yet what the others saw. */
-  get awaitsOthers(): boolean {
-    return this.imports.awaitsOthers;
-  }
-
-  /** The names of all inputs that any master has added. */
-  get needsNames(): boolean {
-    return this.imports.needsNames;
-  }
-
-  lookAgain(): Promise<void> {
-    return this.imports.lookAgain();
-  }
-
-  /** The job is over: nothing more is looked for. */
-  endImport(): void {
-    this.imports.end();
   }
 
   private async add(items: readonly NewItem[]): Promise<number> {
@@ -216,8 +200,13 @@ export class Work {
 
   workerReady(worker: number): void {
     this.freeWorkers.push(worker);
+    this.goOn();
+  }
+
+  /** While leases are at hand, the main loop has nothing to learn from each item. */
+  private goOn(): void {
     this.tick();
-    this.context.nudge();
+    if (this.queue.length === 0 || this.failures.isNear) this.context.nudge();
   }
 
   /** The ledger is read and the view is qualified: work may begin, or go on. */
@@ -226,7 +215,7 @@ export class Work {
     this.tick();
   }
 
-  /** The view changes: nothing is claimed until it is qualified. What runs goes on. */
+  /** Nothing is claimed until a view is qualified. What runs goes on. */
   pause(): void {
     this.opened = false;
   }
@@ -285,15 +274,18 @@ export class Work {
   private fileResults(): void {
     const { filing, context } = this;
     const isLeft = filing.count > 0 && this.inHand === 0 && !this.claiming;
-    const hasWork = !this.draining && context.ledger.claims.has('any');
-    if (filing.isDue || (isLeft && !hasWork)) this.track(filing.file());
+    const hasWork = (): boolean => !this.draining && context.ledger.claims.has('any');
+    if (filing.isDue || (isLeft && !hasWork())) this.track(filing.file());
   }
 
   /** Whoever rests gives back what it has not begun. */
   private mayTake(): number {
     const { ledger, clock, host = '', emit } = this.context;
     const { trouble } = ledger.claims;
-    const about = { nowMs: clock.now(), isPending: ledger.counts().pending > 0 };
+    const about = {
+      nowMs: clock.now(),
+      isPending: trouble !== null && ledger.counts().pending > 0,
+    };
     const state = this.rest.look(trouble, about);
     if (state === 'works') return Infinity;
     if (state === 'begins') {
@@ -328,8 +320,7 @@ export class Work {
       .finally(() => {
         this.pipelines -= 1;
         this.underWay.delete(ended);
-        this.tick();
-        this.context.nudge();
+        this.goOn();
       });
     this.underWay.add(ended);
   }
@@ -358,7 +349,8 @@ export class Work {
       return this.awaitContent(lease);
     }
     const out = this.needsOut ? await corpus.stage(lease.item, lease.token) : null;
-    // Its file calls may have hung for longer than the lease lives.
+    this.unseen.openAhead(this.queue.slice(0, pool.size));
+    // These file calls may have hung for longer than the lease lives.
     await this.context.permit();
     if (this.draining || this.context.ledger.wasRevoked(lease))
       return this.unstarted(worker, lease, out !== null);
@@ -377,7 +369,6 @@ export class Work {
       timeoutMs: options.timeoutMs,
       ...(directory === undefined ? {} : { spool: { directory, bytesMax } }),
     });
-    this.unseen.openAhead(this.queue.slice(0, pool.size));
   }
 
   /** Its worker takes something else meanwhile. */

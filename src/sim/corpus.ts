@@ -96,6 +96,7 @@ export class SimulatedCorpus implements CorpusPort {
     const { persist = <T>(step: () => Promise<T>): Promise<T> => step() } = share;
     const names = await persist(async () => [...this.walk(this.input, '', { hidden: false })]);
     for (const name of names) {
+      share.listed?.(name);
       if (only !== undefined ? !only(name) : rankOfName(name, size) !== rank) continue;
       await this.context.pass(`scan ${name}`);
       let entry = this.scanFile(name);
@@ -103,7 +104,12 @@ export class SimulatedCorpus implements CorpusPort {
       for (let again = 0; again < 3 && entry?.kind === 'refused'; again += 1)
         entry = this.scanFile(name);
       if (entry !== null) yield entry;
+      else share.listed?.(name);
     }
+  }
+
+  sources(): string | null {
+    return this.inputs.kind === 'directory' ? INPUT_ROOT : null;
   }
 
   async open(item: OpenedItem): Promise<OpenedContent> {
@@ -114,7 +120,9 @@ export class SimulatedCorpus implements CorpusPort {
       : isInput
         ? ([this.input, item.name as string] as const)
         : ([this.shared, layout.input(this.epoch, item.id)] as const);
-    const bytes = await this.readSettled(directory, path, isInput ? 0 : FIRST_LOOKS_MS);
+    // As fs/inputs.ts: a directory of many inputs is not listed for each of them.
+    const seen = isInput ? directory.readFresh(path, Number.MAX_SAFE_INTEGER) : null;
+    const bytes = seen ?? (await this.readSettled(directory, path, isInput ? 0 : FIRST_LOOKS_MS));
     if (bytes === null)
       return isInput ? { missing: `${path} is not there` } : { unseen: `content ${item.id}` };
     const id = contentDigest(bytes);

@@ -1,5 +1,10 @@
 /** Whole masters in the simulated world: what several tests share. */
-import type { MasterOptions, MasterOutcome, MasterEvent } from '../../src/runtime/options.ts';
+import type {
+  MasterOptions,
+  MasterOutcome,
+  MasterEvent,
+  MasterPorts,
+} from '../../src/runtime/options.ts';
 import { runMaster } from '../../src/runtime/master.ts';
 import type { MasterExit, SimulatedMaster, SimulatedWorld } from '../../src/sim/index.ts';
 import type { SimulatedCommand } from '../../src/sim/index.ts';
@@ -40,6 +45,8 @@ export const startMaster = (
     command: SimulatedCommand;
     options: Partial<MasterOptions>;
     workers?: number;
+    /** What the master gets instead of its ports. */
+    around?: (ports: MasterPorts) => MasterPorts;
   },
 ): Started => {
   const { client, command, options, workers = 2 } = plan;
@@ -51,7 +58,7 @@ export const startMaster = (
     new AbortController(),
   ] as const;
   const exit = master.run((ports) =>
-    runMaster({ ...defaults, ...options }, ports, {
+    runMaster({ ...defaults, ...options }, plan.around?.(ports) ?? ports, {
       drain: drain.signal,
       now: now.signal,
       leave: leave.signal,

@@ -46,7 +46,10 @@ export const counting = (
         return member;
       return (...words: unknown[]) => {
         const isRegister = name === 'readFresh' && String(words[0]).startsWith('registers/');
-        add(isRegister ? 'registerReads' : LOOKS.has(name) ? 'looks' : 'changes');
+        if (name === 'readTogether')
+          for (const { path } of words[0] as { path: string }[])
+            add(path.startsWith('registers/') ? 'registerReads' : 'looks');
+        else add(isRegister ? 'registerReads' : LOOKS.has(name) ? 'looks' : 'changes');
         return (member as (...all: unknown[]) => unknown).apply(target, words);
       };
     },
@@ -89,7 +92,10 @@ export const byKind = (
         if (typeof member !== 'function' || name === 'hostPath' || name === 'decodeLine')
           return member;
         return (...words: unknown[]) => {
-          add(`${subjectOf(String(words[0]))} ${name}`);
+          if (name === 'readTogether')
+            for (const { path } of words[0] as { path: string }[])
+              add(`${subjectOf(path)} readFresh`);
+          else add(`${subjectOf(String(words[0]))} ${name}`);
           return (member as (...all: unknown[]) => unknown).apply(target, words);
         };
       },

@@ -1,78 +1,61 @@
 /**
- * A job on hundreds of hosts in virtual time: each file call takes 8 ms, and the server answers 20 000 requests a
- * second. The masters begin, renew the proof, lose some hosts at one moment, take in others, and end, each
- * within its default deadlines.
+ * A job on hundreds of hosts in virtual time (crowd.ts). The masters begin, renew the proof, lose some hosts at one
+ * moment, take in others, and end, each within its default deadlines. Prints the figures of docs/file-server.md.
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { MasterEvent } from '../../src/runtime/options.ts';
 import { simulate, type SimulatedWorld } from '../../src/sim/index.ts';
 import { isLong } from '../support/long.ts';
-import { outcomeOf, startMaster, startMasters, type Started } from './cluster.ts';
+import { Crowd, SERVER, eventsOf } from './crowd.ts';
 
-interface Plan {
-  readonly masters: number;
-  readonly lost: number;
-  readonly joining: number;
-  readonly items: number;
-  readonly itemMs: number;
-}
-
-const PLAN: Plan = isLong
+const { masters, lost, joining, ...WORK } = isLong
   ? { masters: 256, lost: 20, joining: 50, items: 10_000, itemMs: 1_000 }
   : { masters: 24, lost: 3, joining: 5, items: 120, itemMs: 12_000 };
 
-const SERVER = { latencyMs: { min: 8, max: 8 }, synchronousMs: 8, serverPerMs: 20 };
+/** Sooner than by default, while there is work. */
+const RENEW_MS = 20_000;
+const LIFE_MS_MAX = 200_000;
 
-/** As the command line sets them; but the proof is renewed sooner, while there is work. */
-const DEFAULTS = {
-  ...{ feedback: false, workers: 1, shards: null, timeoutMs: 0 },
-  ...{ joinTimeoutMs: 60_000, memberTtlMs: 30_000, clusterTimeoutMs: 30_000 },
-  ...{ shutdownGraceMs: 30_000, renewIntervalMs: 20_000, renewJitter: 0.1 },
-};
-
-const has = ({ events }: Started, kind: MasterEvent['kind']): boolean =>
-  events.some((event) => event.kind === kind);
-
-const done = ([first]: readonly Started[]): number => {
-  const last = first?.events.findLast((event) => event.kind === 'progress');
-  return last?.kind === 'progress' ? last.done : 0;
-};
-
-const live = async (world: SimulatedWorld, plan: Plan, note: (text: string) => void) => {
-  const { masters, lost, joining, items, itemMs } = plan;
-  for (let n = 0; n < items; n += 1) world.files.put(`input/${n}`, Buffer.from(`item ${n}`));
-  const command = () => ({ durationMs: itemMs, stdout: 'done' });
-  const founders = startMasters(world, masters, { command, workers: 1, options: DEFAULTS });
-  const reach = async (what: string, is: () => boolean): Promise<void> => {
-    await world.until(is, 600_000, what);
-    note(`${(world.now / 1000).toFixed(1)} s: ${what}`);
+/** Calls that reach the server from now on, by operation. */
+const countCalls = ({ faults }: SimulatedWorld): Map<string, number> => {
+  const calls = new Map<string, number>();
+  const queuedMs = faults.queuedMs.bind(faults);
+  faults.queuedMs = (atMs, operation) => {
+    const kind = operation ?? 'lock file or other';
+    calls.set(kind, (calls.get(kind) ?? 0) + 1);
+    return queuedMs(atMs, operation);
   };
-  await reach('all have met', () => founders.every((each) => has(each, 'joined')));
-  await reach('the lock is proved', () => founders.every((each) => has(each, 'qualified')));
-  await reach('the first items are done', () => done(founders) > 0);
-  await reach('the proof is renewed', () => founders.every((each) => has(each, 'renewed')));
-  // Not root, which the test watches.
-  for (const { master } of founders.slice(-lost)) master.kill();
-  const joined = Array.from({ length: joining }, (_, index) =>
-    startMaster(world, {
-      ...{ client: masters + index, command, workers: 1 },
-      options: { ...DEFAULTS, join: { anyRun: true }, size: 1, rank: null },
-    }),
-  );
-  await reach('new masters are taken in', () => joined.every((each) => has(each, 'qualified')));
-  const all = [...founders.slice(0, -lost), ...joined];
-  const exits = await Promise.all(all.map(({ exit }) => exit));
-  note(`${(world.now / 1000).toFixed(1)} s: all have ended`);
-  return exits.map(outcomeOf);
+  return calls;
 };
 
-test(`${PLAN.masters} masters on as many hosts: begin, renew, lose ${PLAN.lost}, take ${PLAN.joining}, end`, async (context) => {
-  const { masters, joining, items } = PLAN;
-  await simulate({ seed: 256, clients: masters + joining, faults: SERVER }, async (world) => {
-    const outcomes = await live(world, PLAN, (text) => context.diagnostic(text));
-    for (const { exitCode, error } of outcomes) assert.equal(exitCode, 0, error?.message);
-    const results = world.files.paths().filter((path) => path.startsWith('output/results/'));
-    assert.equal(results.length, items);
-  });
-});
+test(`${masters} masters on as many hosts: begin, renew, lose ${lost}, take ${joining}, end`, (context) =>
+  simulate({ seed: 256, clients: masters + joining, faults: SERVER }, async (world) => {
+    const calls = countCalls(world);
+    const crowd = new Crowd(world, { ...WORK, options: { renewIntervalMs: RENEW_MS } });
+    const reach = async (what: string, reached: Promise<void>): Promise<void> => {
+      await reached;
+      const kinds = [...calls].map(([kind, count]) => `${kind} ${count}`).toSorted();
+      context.diagnostic(
+        `${(world.now / 1000).toFixed(1)} s: ${what}; ${crowd.starts.length} commands; ${kinds.join(', ')}`,
+      );
+      calls.clear();
+    };
+    const founders = crowd.found(masters);
+    await reach('all have met', crowd.told(founders, 'joined'));
+    await reach('the lock is proved', crowd.told(founders, 'qualified'));
+    await reach('the inputs are added', crowd.told(founders, 'imported'));
+    await reach('the proof is renewed', crowd.told(founders, 'renewed'));
+    for (const each of founders) assert.equal(eventsOf(each, 'renewed')[0]?.verified, true);
+    // From all over the view, so that the ranks of the others change.
+    const step = Math.floor(masters / lost);
+    for (let index = 0; index < lost; index += 1) founders[3 + index * step]?.master.kill();
+    const joiners = crowd.join(joining);
+    await reach('the next view stands', crowd.told(joiners, 'joined'));
+    await reach('its lock is proved', crowd.told(joiners, 'qualified'));
+    await reach('all have ended', crowd.ended());
+    assert.deepEqual(
+      eventsOf(founders[0], 'view').map(({ evicted, joined }) => [evicted.length, joined.length]),
+      [[lost, joining]],
+    );
+    assert.ok(world.now < LIFE_MS_MAX, `ended after ${world.now} ms`);
+  }));

@@ -2,6 +2,7 @@
  * What an item costs in calls on shared files while all masters are busy, counted and not timed: whoever
  * vouches for a shard reads its log, and nobody else does while its own shards hold something. Registers are
  * read with the heartbeat, a few at a time. So the cost of an item does not grow with the number of masters.
+ * Whoever adds what a command left reads the logs of those items: that cost grows, and is bounded here.
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
@@ -15,7 +16,7 @@ import { byKind, type Kinds } from './counting.ts';
 const ITEMS_A_MASTER = 60;
 const COMMAND_MS = 200;
 /** An item, and one that leaves others; a call is one to four requests to a file server. */
-const CALLS_MAX = [7, 25] as const;
+const CALLS_MAX = [3, 20] as const;
 
 interface Cost {
   /** Calls an item, by kind. */
@@ -81,7 +82,7 @@ const tell = ({ kinds, total }: Cost): string =>
     .join(', ')}`;
 
 for (const feedback of [false, true])
-  test(`an item${feedback ? ' that leaves others' : ''} costs as many calls on files whatever the number of masters`, async (context) => {
+  test(`an item${feedback ? ' that leaves others' : ''} costs few calls on files among 2 to 16 masters`, async (context) => {
     for (const size of [2, 8, 16]) {
       const cost = await costOf(size, feedback);
       context.diagnostic(`${size} masters: ${tell(cost)}`);

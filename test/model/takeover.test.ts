@@ -5,6 +5,7 @@
 import assert from 'node:assert/strict';
 import { test, type TestContext } from 'node:test';
 import { HEARTBEAT_MS } from '../../src/protocol/limits.ts';
+import { paceFor } from '../../src/protocol/pace.ts';
 import { SeededRandom, simulate } from '../../src/sim/index.ts';
 import { Storm } from '../support/storm-world.ts';
 
@@ -66,7 +67,9 @@ const rounds = async (context: TestContext, victim: number, ttlMs: number): Prom
     `next view after ${rangeOf(times, 'seenMs')}, proved after ${rangeOf(times, 'provedMs')}, work goes on after ${rangeOf(times, 'goesOnMs')}`,
   );
   for (const { seenMs, provedMs } of times) {
-    assert.ok(seenMs >= ttlMs - HEARTBEAT_MS - SLACK_MS, 'nobody is dropped before the TTL');
+    // The TTL counts from the last sign of life.
+    const { beatMs } = paceFor(ttlMs, false);
+    assert.ok(seenMs >= ttlMs - beatMs, 'nobody is dropped before the TTL');
     const lateMs = HEARTBEAT_MS + ttlMs / LOOKS_IN_TTL + SLACK_MS;
     assert.ok(seenMs <= ttlMs + lateMs, `noticed after ${seenMs} ms`);
     assert.ok(provedMs <= seenMs + PROOF_MS, `proved ${provedMs - seenMs} ms later`);

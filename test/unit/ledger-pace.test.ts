@@ -25,6 +25,7 @@ test('a claim that finds others’ shards emptied writes nothing and takes no lo
   for (let got = -1; got !== 0; leases += got) got = (await a.claim(64)).length;
   assert.equal(leases, 200);
   assert.equal(b.counts().pending, 200, 'what it has read is old');
+  await world.clock.sleep(5_000);
   const before = { ...b.counters };
   assert.deepEqual(await b.claim(64), []);
   // Its own shards cost one refused transaction each: there it expects nobody.
@@ -35,20 +36,27 @@ test('a claim that finds others’ shards emptied writes nothing and takes no lo
   assert.deepEqual(b.counters, again);
 });
 
-test('requests wait for company while every worker is busy, until one is not', async () => {
+test('results wait for company while every worker is busy, until one is not', async () => {
   const world = new World(3);
   let isBusy = false;
-  const ledger = world.ledger({ incarnation: first, shards: 1, isBusy: () => isBusy });
+  const ledger = world.ledger({
+    incarnation: first,
+    shards: 1,
+    companyMs: () => (isBusy ? 80 : 0),
+  });
   await ledger.recover();
-  await ledger.add(items(20));
+  await ledger.add(items(21));
   const leases = await ledger.claim(20);
   const next = (): Promise<unknown> => ledger.complete(leases.pop() as never, someResult);
   assert.equal(await waited(world, next), 0, 'a worker waits');
   isBusy = true;
   const before = ledger.counters.transactions;
-  const asked = [next(), next(), ledger.claim(1)];
+  const asked = [next(), next()];
   assert.equal(await waited(world, () => Promise.all(asked)), 80);
   assert.equal(ledger.counters.transactions, before + 1);
+  const carried = () => Promise.all([next(), ledger.claim(1)]);
+  assert.equal(await waited(world, carried), 0, 'a claim waits for nobody');
+  assert.equal(ledger.counters.transactions, before + 2);
   const last = next();
   await world.clock.sleep(10);
   const isOver = waited(world, () => last);

@@ -22,6 +22,7 @@ const HAPPENINGS: readonly MasterHappening[] = [
   { kind: 'doubted', cause, untilMs: 20, isAwaited: false },
   { kind: 'moved' },
   { kind: 'entered' },
+  { kind: 'halted' },
   ...WISHES.map((wish) => ({ kind: 'asked', wish }) as const),
   { kind: 'over' },
   { kind: 'failed', cause },
@@ -38,7 +39,15 @@ const faultOf = (before: MasterState, happening: MasterHappening, step: Step): s
   if (kinds.includes('work') && !isWorking) return 'work begins without a proof';
   const isProved = before.stage === 'opening' && happening.kind === 'proved';
   if (isWorking && before.stage !== 'working' && !isProved) return 'it works without a proof';
-  const isInterrupted = before.stage === 'working' && !isWorking && state.stage !== 'finishing';
+  const hasWorked = before.stage === 'working' || before.carriesOn;
+  if (
+    state.carriesOn &&
+    (!hasWorked ||
+      !['changing', 'opening'].includes(state.stage) ||
+      ['doubted', 'halted'].includes(happening.kind))
+  )
+    return 'it carries on without a proof';
+  const isInterrupted = hasWorked && !isWorking && !state.carriesOn && state.stage !== 'finishing';
   if (isInterrupted && !kinds.includes('pause')) return 'work goes on without a proof';
   if (isWorking && before.stage !== 'working' && state.wish !== 'none')
     if (kinds[0] !== 'drain' && kinds[0] !== 'kill') return 'an early wish is forgotten';

@@ -25,7 +25,7 @@ const openPeers = (rank: number) => {
       read.push(other);
       const sequence = world.sequences.get(other) ?? 1;
       const state = newFrameState({ run: 'r', rank: other, incarnation: incarnationOf(other) });
-      const body = { schema: 'flockstep-frame-v3' as const, ...state, view: 1, sequence };
+      const body = { schema: 'flockstep-frame-v4' as const, ...state, view: 1, sequence };
       const line = encodeLine({ ...body, lifecycle: 'running' }, REGISTER_PAGE_BYTES);
       assert.ok(line !== null);
       const blank = Buffer.alloc(REGISTER_PAGE_BYTES, ' ');

@@ -6,9 +6,9 @@
  */
 export interface Frame {
 /**
- * Version 1 says nothing of shards but their positions; version 2 nothing of what all masters say together.
+ * Version 1 says nothing of shards but their positions; version 2 nothing of what all masters say together; version 3 nothing of listings of the inputs.
  */
-schema: ("flockstep-frame-v1" | "flockstep-frame-v2" | "flockstep-frame-v3")
+schema: ("flockstep-frame-v1" | "flockstep-frame-v2" | "flockstep-frame-v3" | "flockstep-frame-v4")
 /**
  * Empty until a view is known.
  */
@@ -116,6 +116,11 @@ attempts: number
  */
 imported: boolean
 /**
+ * Digest of where this master's inputs come from.
+ */
+sources?: string
+listing?: Listing
+/**
  * Workers for which this master knows of no item.
  */
 hungry?: number
@@ -209,6 +214,7 @@ all?: {
  * The shares of all members are in the ledger.
  */
 imported: boolean
+listing?: Listing
 hungry: number
 /**
  * Leases that were taken by members whose commands do not all fail.
@@ -292,8 +298,21 @@ calls: {
 }
 digest: string
 }
+/**
+ * Of a listing of the inputs, one share in `shares` is in the ledger.
+ */
+export interface Listing {
+/**
+ * Digest of all names that were listed.
+ */
+names: string
+shares: number
+found: number
+added: number
+}
 
-const schema31 = {"$schema":"https://json-schema.org/draft/2020-12/schema","$id":"flockstep-frame-v3","title":"Frame","description":"The state of one master, as its register says it. One line of a register file, or a file of its own below the register's directory.","type":"object","additionalProperties":false,"required":["schema","epoch","view","run","rank","incarnation","sequence","heartbeat","lifecycle","contribution","decision","work","probe","vote","renewal","stop","failure","carrier","calls","digest"],"properties":{"schema":{"type":"string","enum":["flockstep-frame-v1","flockstep-frame-v2","flockstep-frame-v3"],"description":"Version 1 says nothing of shards but their positions; version 2 nothing of what all masters say together."},"epoch":{"type":"string","pattern":"^([0-9a-f]{64})?$","description":"Empty until a view is known."},"view":{"type":"integer","minimum":0,"maximum":9007199254740991,"description":"0 until a view is known."},"run":{"type":"string","pattern":"^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$"},"rank":{"anyOf":[{"type":"null"},{"type":"integer","minimum":0,"maximum":65535}]},"incarnation":{"type":"string","pattern":"^[0-9a-f]{32}$"},"sequence":{"type":"integer","minimum":1,"maximum":9007199254740991,"description":"Grows with every write of this register."},"heartbeat":{"type":"integer","minimum":0,"maximum":9007199254740991,"description":"Grows while the master's event loop runs."},"lifecycle":{"type":"string","enum":["joining","qualifying","running","suspended","draining","leaving","stopping","left","failed"]},"contribution":{"anyOf":[{"type":"null"},{"description":"This master's word in the exchange under way.","type":"object","additionalProperties":false,"required":["token","phase","payload","ahead"],"properties":{"token":{"type":"string","pattern":"^[0-9a-f]{64}$"},"phase":{"type":"string","pattern":"^[a-z0-9-]{1,64}$"},"payload":{"type":"object","$comment":"opaque","description":"Validated a second time against the schema of its phase."},"ahead":{"type":"array","maxItems":32,"description":"Words for the phases that follow: those in which this master has nothing to do, and those that it has said since.","items":{"type":"object","additionalProperties":false,"required":["phase","payload"],"properties":{"phase":{"type":"string","pattern":"^[a-z0-9-]{1,64}$"},"payload":{"type":"object","$comment":"opaque","description":"Validated a second time against the schema of its phase."}}}}}}]},"decision":{"anyOf":[{"type":"null"},{"description":"Root's last decision.","type":"object","additionalProperties":false,"required":["token","phase","ok","error","records","recordsDigest","earlier"],"properties":{"token":{"type":"string","pattern":"^[0-9a-f]{64}$"},"phase":{"type":"string","pattern":"^[a-z0-9-]{1,64}$"},"ok":{"type":"boolean"},"error":{"type":"string","pattern":"^[^\\u0000]{0,512}$"},"records":{"type":"array","maxItems":4096,"items":{"type":"object","$comment":"opaque","description":"Validated a second time against the schema of its phase."},"description":"Payloads in rank order; empty when not ok or when they stand in a payload file."},"recordsDigest":{"type":"string","pattern":"^([0-9a-f]{64})?$","description":"Digest of the payload file that holds the records, or empty."},"earlier":{"type":"array","maxItems":32,"description":"Decisions before this one that some master may not have taken yet, in order; all are ok.","items":{"type":"object","additionalProperties":false,"required":["phase","records","recordsDigest"],"properties":{"phase":{"type":"string","pattern":"^[a-z0-9-]{1,64}$"},"records":{"type":"array","maxItems":4096,"items":{"type":"object","$comment":"opaque","description":"Validated a second time against the schema of its phase."},"description":"Payloads in rank order; empty when not ok or when they stand in a payload file."},"recordsDigest":{"type":"string","pattern":"^([0-9a-f]{64})?$","description":"Digest of the payload file that holds the records, or empty."}}}}}}]},"work":{"anyOf":[{"type":"null"},{"description":"Doorbells of the ledger and counters.","type":"object","additionalProperties":false,"required":["idle","positions","active","unbegun","published","failed","attempts","imported"],"properties":{"idle":{"type":"boolean"},"positions":{"type":"array","maxItems":256,"items":{"type":"integer","minimum":0,"maximum":9007199254740991},"description":"Per shard: the highest transaction that this master knows to exist."},"active":{"type":"integer","minimum":0,"maximum":9007199254740991},"unbegun":{"type":"integer","minimum":0,"maximum":9007199254740991,"description":"Leases of this master whose command has not started."},"published":{"type":"integer","minimum":0,"maximum":9007199254740991},"failed":{"type":"integer","minimum":0,"maximum":9007199254740991},"attempts":{"type":"integer","minimum":0,"maximum":9007199254740991},"imported":{"type":"boolean","description":"This master's share of the inputs is in the ledger."},"hungry":{"type":"integer","minimum":0,"maximum":9007199254740991,"description":"Workers for which this master knows of no item."},"taken":{"type":"integer","minimum":0,"maximum":9007199254740991,"description":"Leases that this master has taken so far."},"failing":{"type":"boolean","description":"The commands of this master all fail, and at once."},"shown":{"description":"For people who look on. Left out where the register has no room for it.","type":"object","additionalProperties":false,"required":["workers","busy","held","failures"],"properties":{"workers":{"type":"integer","minimum":0,"maximum":65536},"busy":{"type":"integer","minimum":0,"maximum":65536,"description":"Workers that run a command."},"held":{"type":"integer","minimum":0,"maximum":9007199254740991,"description":"Leases of this master."},"slowest":{"description":"The item that has been running for the longest time.","type":"object","additionalProperties":false,"required":["item","name","ranMs"],"properties":{"item":{"type":"string","pattern":"^[0-9a-f]{12}$"},"name":{"type":"string","pattern":"^[^\\u0000]{0,64}$"},"ranMs":{"type":"integer","minimum":0,"maximum":9007199254740991}}},"failures":{"type":"array","maxItems":2,"description":"The newest ones, the newest last.","items":{"type":"object","additionalProperties":false,"required":["number","item","name","reason","said"],"properties":{"number":{"type":"integer","minimum":1,"maximum":9007199254740991,"description":"Among the failures of this master."},"item":{"type":"string","pattern":"^[0-9a-f]{12}$"},"name":{"type":"string","pattern":"^[^\\u0000]{0,64}$"},"reason":{"type":"string","pattern":"^[^\\u0000]{0,64}$"},"said":{"type":"string","pattern":"^[^\\u0000]{0,128}$","description":"Last line that the command wrote."}}}}}},"home":{"description":"Items of the shards that this master vouches for, once it has read them in this view.","type":"object","additionalProperties":false,"required":["items","pending","leased","committing","done","failed","pendingIn","failedIn"],"properties":{"items":{"type":"integer","minimum":0,"maximum":9007199254740991},"pending":{"type":"integer","minimum":0,"maximum":9007199254740991},"leased":{"type":"integer","minimum":0,"maximum":9007199254740991},"committing":{"type":"integer","minimum":0,"maximum":9007199254740991},"done":{"type":"integer","minimum":0,"maximum":9007199254740991},"failed":{"type":"integer","minimum":0,"maximum":9007199254740991},"pendingIn":{"type":"array","maxItems":256,"items":{"type":"integer","minimum":0,"maximum":255},"description":"Shards with pending items."},"failedIn":{"type":"array","maxItems":256,"items":{"type":"integer","minimum":0,"maximum":255},"description":"Shards with failed items."}}},"totals":{"description":"Root's alone: items of the whole job, as all masters say.","type":"object","additionalProperties":false,"required":["items","pending","leased","committing","done","failed"],"properties":{"items":{"type":"integer","minimum":0,"maximum":9007199254740991},"pending":{"type":"integer","minimum":0,"maximum":9007199254740991},"leased":{"type":"integer","minimum":0,"maximum":9007199254740991},"committing":{"type":"integer","minimum":0,"maximum":9007199254740991},"done":{"type":"integer","minimum":0,"maximum":9007199254740991},"failed":{"type":"integer","minimum":0,"maximum":9007199254740991}}},"all":{"description":"Root's alone: what the members say together, for those who read no register but root's.","type":"object","additionalProperties":false,"required":["imported","hungry","taken","pendingIn","failedIn","failing","calling","mailed"],"properties":{"imported":{"type":"boolean","description":"The shares of all members are in the ledger."},"hungry":{"type":"integer","minimum":0,"maximum":9007199254740991},"taken":{"type":"integer","minimum":0,"maximum":9007199254740991,"description":"Leases that were taken by members whose commands do not all fail."},"pendingIn":{"type":"array","maxItems":256,"items":{"type":"integer","minimum":0,"maximum":255},"description":"Shards with pending items."},"failedIn":{"type":"array","maxItems":256,"items":{"type":"integer","minimum":0,"maximum":255},"description":"Shards with failed items."},"failing":{"type":"array","maxItems":64,"items":{"type":"integer","minimum":0,"maximum":65535},"description":"Ranks of members whose commands all fail, the lowest ones."},"calling":{"type":"array","maxItems":64,"items":{"type":"integer","minimum":0,"maximum":65535},"description":"Ranks of members that ring for others, the lowest ones: their registers are read by all."},"mailed":{"type":"boolean","description":"Somebody has put calls into files: each member lists its mailbox."}}}}}]},"probe":{"anyOf":[{"type":"null"},{"description":"Root's quiescence probe.","type":"object","additionalProperties":false,"required":["token","verdict"],"properties":{"token":{"type":"string","pattern":"^[0-9a-f]{64}$"},"verdict":{"type":"string","enum":["prepare","commit","abort"]}}}]},"vote":{"anyOf":[{"type":"null"},{"description":"Answer to the probe; `ledger` is the digest of the positions voted on.","type":"object","additionalProperties":false,"required":["token","idle","ledger","committed"],"properties":{"token":{"type":"string","pattern":"^[0-9a-f]{64}$"},"idle":{"type":"boolean"},"ledger":{"type":"string","pattern":"^[0-9a-f]{64}$"},"committed":{"type":"boolean"}}}]},"renewal":{"anyOf":[{"type":"null"},{"type":"object","$comment":"opaque","description":"Judged as a renewal request; a wrong one is quarantined and counted."}],"description":"Root's last request to renew the proof."},"stop":{"anyOf":[{"type":"null"},{"description":"This master was asked to stop.","type":"object","additionalProperties":false,"required":["kind"],"properties":{"kind":{"type":"string","enum":["drain","now"]}}}]},"failure":{"anyOf":[{"type":"null"},{"description":"This master has failed; the others stop with the same cause.","type":"object","additionalProperties":false,"required":["failedGeneration","code","text"],"properties":{"failedGeneration":{"type":"string","pattern":"^(0|[1-9][0-9]{0,18})$","description":"Generation whose renewal failed, or \"0\" when none did: whoever had no part in it counts it too."},"code":{"type":"string","pattern":"^E_[A-Z_]{1,40}$"},"text":{"type":"string","pattern":"^[^\\u0000]{0,512}$"}}}]},"carrier":{"description":"How this register travels, and how this master sees the registers of others.","type":"object","additionalProperties":false,"required":["uses","sees"],"properties":{"uses":{"type":"string","enum":["in-place","both","fresh-name"],"description":"Where frames after this one stand."},"sees":{"type":"string","enum":["unknown","either","in-place","fresh-name"],"description":"Which way shows this master what others write without delay."}}},"calls":{"$comment":"opaque","description":"Null, or the doorbells of calls and replies. Judged bell by bell; wrong ones are counted and ring nobody."},"digest":{"type":"string","pattern":"^[0-9a-f]{64}$"}}};
+const schema31 = {"$schema":"https://json-schema.org/draft/2020-12/schema","$id":"flockstep-frame-v4","title":"Frame","description":"The state of one master, as its register says it. One line of a register file, or a file of its own below the register's directory.","type":"object","additionalProperties":false,"required":["schema","epoch","view","run","rank","incarnation","sequence","heartbeat","lifecycle","contribution","decision","work","probe","vote","renewal","stop","failure","carrier","calls","digest"],"$defs":{"listing":{"description":"Of a listing of the inputs, one share in `shares` is in the ledger.","type":"object","additionalProperties":false,"required":["names","shares","found","added"],"properties":{"names":{"type":"string","pattern":"^[0-9a-f]{32}$","description":"Digest of all names that were listed."},"shares":{"type":"integer","minimum":1,"maximum":1024},"found":{"type":"integer","minimum":0,"maximum":9007199254740991},"added":{"type":"integer","minimum":0,"maximum":9007199254740991}}}},"properties":{"schema":{"type":"string","enum":["flockstep-frame-v1","flockstep-frame-v2","flockstep-frame-v3","flockstep-frame-v4"],"description":"Version 1 says nothing of shards but their positions; version 2 nothing of what all masters say together; version 3 nothing of listings of the inputs."},"epoch":{"type":"string","pattern":"^([0-9a-f]{64})?$","description":"Empty until a view is known."},"view":{"type":"integer","minimum":0,"maximum":9007199254740991,"description":"0 until a view is known."},"run":{"type":"string","pattern":"^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$"},"rank":{"anyOf":[{"type":"null"},{"type":"integer","minimum":0,"maximum":65535}]},"incarnation":{"type":"string","pattern":"^[0-9a-f]{32}$"},"sequence":{"type":"integer","minimum":1,"maximum":9007199254740991,"description":"Grows with every write of this register."},"heartbeat":{"type":"integer","minimum":0,"maximum":9007199254740991,"description":"Grows while the master's event loop runs."},"lifecycle":{"type":"string","enum":["joining","qualifying","running","suspended","draining","leaving","stopping","left","failed"]},"contribution":{"anyOf":[{"type":"null"},{"description":"This master's word in the exchange under way.","type":"object","additionalProperties":false,"required":["token","phase","payload","ahead"],"properties":{"token":{"type":"string","pattern":"^[0-9a-f]{64}$"},"phase":{"type":"string","pattern":"^[a-z0-9-]{1,64}$"},"payload":{"type":"object","$comment":"opaque","description":"Validated a second time against the schema of its phase."},"ahead":{"type":"array","maxItems":32,"description":"Words for the phases that follow: those in which this master has nothing to do, and those that it has said since.","items":{"type":"object","additionalProperties":false,"required":["phase","payload"],"properties":{"phase":{"type":"string","pattern":"^[a-z0-9-]{1,64}$"},"payload":{"type":"object","$comment":"opaque","description":"Validated a second time against the schema of its phase."}}}}}}]},"decision":{"anyOf":[{"type":"null"},{"description":"Root's last decision.","type":"object","additionalProperties":false,"required":["token","phase","ok","error","records","recordsDigest","earlier"],"properties":{"token":{"type":"string","pattern":"^[0-9a-f]{64}$"},"phase":{"type":"string","pattern":"^[a-z0-9-]{1,64}$"},"ok":{"type":"boolean"},"error":{"type":"string","pattern":"^[^\\u0000]{0,512}$"},"records":{"type":"array","maxItems":4096,"items":{"type":"object","$comment":"opaque","description":"Validated a second time against the schema of its phase."},"description":"Payloads in rank order; empty when not ok or when they stand in a payload file."},"recordsDigest":{"type":"string","pattern":"^([0-9a-f]{64})?$","description":"Digest of the payload file that holds the records, or empty."},"earlier":{"type":"array","maxItems":32,"description":"Decisions before this one that some master may not have taken yet, in order; all are ok.","items":{"type":"object","additionalProperties":false,"required":["phase","records","recordsDigest"],"properties":{"phase":{"type":"string","pattern":"^[a-z0-9-]{1,64}$"},"records":{"type":"array","maxItems":4096,"items":{"type":"object","$comment":"opaque","description":"Validated a second time against the schema of its phase."},"description":"Payloads in rank order; empty when not ok or when they stand in a payload file."},"recordsDigest":{"type":"string","pattern":"^([0-9a-f]{64})?$","description":"Digest of the payload file that holds the records, or empty."}}}}}}]},"work":{"anyOf":[{"type":"null"},{"description":"Doorbells of the ledger and counters.","type":"object","additionalProperties":false,"required":["idle","positions","active","unbegun","published","failed","attempts","imported"],"properties":{"idle":{"type":"boolean"},"positions":{"type":"array","maxItems":256,"items":{"type":"integer","minimum":0,"maximum":9007199254740991},"description":"Per shard: the highest transaction that this master knows to exist."},"active":{"type":"integer","minimum":0,"maximum":9007199254740991},"unbegun":{"type":"integer","minimum":0,"maximum":9007199254740991,"description":"Leases of this master whose command has not started."},"published":{"type":"integer","minimum":0,"maximum":9007199254740991},"failed":{"type":"integer","minimum":0,"maximum":9007199254740991},"attempts":{"type":"integer","minimum":0,"maximum":9007199254740991},"imported":{"type":"boolean","description":"This master's share of the inputs is in the ledger."},"sources":{"type":"string","pattern":"^[0-9a-f]{32}$","description":"Digest of where this master's inputs come from."},"listing":{"$ref":"#/$defs/listing"},"hungry":{"type":"integer","minimum":0,"maximum":9007199254740991,"description":"Workers for which this master knows of no item."},"taken":{"type":"integer","minimum":0,"maximum":9007199254740991,"description":"Leases that this master has taken so far."},"failing":{"type":"boolean","description":"The commands of this master all fail, and at once."},"shown":{"description":"For people who look on. Left out where the register has no room for it.","type":"object","additionalProperties":false,"required":["workers","busy","held","failures"],"properties":{"workers":{"type":"integer","minimum":0,"maximum":65536},"busy":{"type":"integer","minimum":0,"maximum":65536,"description":"Workers that run a command."},"held":{"type":"integer","minimum":0,"maximum":9007199254740991,"description":"Leases of this master."},"slowest":{"description":"The item that has been running for the longest time.","type":"object","additionalProperties":false,"required":["item","name","ranMs"],"properties":{"item":{"type":"string","pattern":"^[0-9a-f]{12}$"},"name":{"type":"string","pattern":"^[^\\u0000]{0,64}$"},"ranMs":{"type":"integer","minimum":0,"maximum":9007199254740991}}},"failures":{"type":"array","maxItems":2,"description":"The newest ones, the newest last.","items":{"type":"object","additionalProperties":false,"required":["number","item","name","reason","said"],"properties":{"number":{"type":"integer","minimum":1,"maximum":9007199254740991,"description":"Among the failures of this master."},"item":{"type":"string","pattern":"^[0-9a-f]{12}$"},"name":{"type":"string","pattern":"^[^\\u0000]{0,64}$"},"reason":{"type":"string","pattern":"^[^\\u0000]{0,64}$"},"said":{"type":"string","pattern":"^[^\\u0000]{0,128}$","description":"Last line that the command wrote."}}}}}},"home":{"description":"Items of the shards that this master vouches for, once it has read them in this view.","type":"object","additionalProperties":false,"required":["items","pending","leased","committing","done","failed","pendingIn","failedIn"],"properties":{"items":{"type":"integer","minimum":0,"maximum":9007199254740991},"pending":{"type":"integer","minimum":0,"maximum":9007199254740991},"leased":{"type":"integer","minimum":0,"maximum":9007199254740991},"committing":{"type":"integer","minimum":0,"maximum":9007199254740991},"done":{"type":"integer","minimum":0,"maximum":9007199254740991},"failed":{"type":"integer","minimum":0,"maximum":9007199254740991},"pendingIn":{"type":"array","maxItems":256,"items":{"type":"integer","minimum":0,"maximum":255},"description":"Shards with pending items."},"failedIn":{"type":"array","maxItems":256,"items":{"type":"integer","minimum":0,"maximum":255},"description":"Shards with failed items."}}},"totals":{"description":"Root's alone: items of the whole job, as all masters say.","type":"object","additionalProperties":false,"required":["items","pending","leased","committing","done","failed"],"properties":{"items":{"type":"integer","minimum":0,"maximum":9007199254740991},"pending":{"type":"integer","minimum":0,"maximum":9007199254740991},"leased":{"type":"integer","minimum":0,"maximum":9007199254740991},"committing":{"type":"integer","minimum":0,"maximum":9007199254740991},"done":{"type":"integer","minimum":0,"maximum":9007199254740991},"failed":{"type":"integer","minimum":0,"maximum":9007199254740991}}},"all":{"description":"Root's alone: what the members say together, for those who read no register but root's.","type":"object","additionalProperties":false,"required":["imported","hungry","taken","pendingIn","failedIn","failing","calling","mailed"],"properties":{"imported":{"type":"boolean","description":"The shares of all members are in the ledger."},"listing":{"$ref":"#/$defs/listing"},"hungry":{"type":"integer","minimum":0,"maximum":9007199254740991},"taken":{"type":"integer","minimum":0,"maximum":9007199254740991,"description":"Leases that were taken by members whose commands do not all fail."},"pendingIn":{"type":"array","maxItems":256,"items":{"type":"integer","minimum":0,"maximum":255},"description":"Shards with pending items."},"failedIn":{"type":"array","maxItems":256,"items":{"type":"integer","minimum":0,"maximum":255},"description":"Shards with failed items."},"failing":{"type":"array","maxItems":64,"items":{"type":"integer","minimum":0,"maximum":65535},"description":"Ranks of members whose commands all fail, the lowest ones."},"calling":{"type":"array","maxItems":64,"items":{"type":"integer","minimum":0,"maximum":65535},"description":"Ranks of members that ring for others, the lowest ones: their registers are read by all."},"mailed":{"type":"boolean","description":"Somebody has put calls into files: each member lists its mailbox."}}}}}]},"probe":{"anyOf":[{"type":"null"},{"description":"Root's quiescence probe.","type":"object","additionalProperties":false,"required":["token","verdict"],"properties":{"token":{"type":"string","pattern":"^[0-9a-f]{64}$"},"verdict":{"type":"string","enum":["prepare","commit","abort"]}}}]},"vote":{"anyOf":[{"type":"null"},{"description":"Answer to the probe; `ledger` is the digest of the positions voted on.","type":"object","additionalProperties":false,"required":["token","idle","ledger","committed"],"properties":{"token":{"type":"string","pattern":"^[0-9a-f]{64}$"},"idle":{"type":"boolean"},"ledger":{"type":"string","pattern":"^[0-9a-f]{64}$"},"committed":{"type":"boolean"}}}]},"renewal":{"anyOf":[{"type":"null"},{"type":"object","$comment":"opaque","description":"Judged as a renewal request; a wrong one is quarantined and counted."}],"description":"Root's last request to renew the proof."},"stop":{"anyOf":[{"type":"null"},{"description":"This master was asked to stop.","type":"object","additionalProperties":false,"required":["kind"],"properties":{"kind":{"type":"string","enum":["drain","now"]}}}]},"failure":{"anyOf":[{"type":"null"},{"description":"This master has failed; the others stop with the same cause.","type":"object","additionalProperties":false,"required":["failedGeneration","code","text"],"properties":{"failedGeneration":{"type":"string","pattern":"^(0|[1-9][0-9]{0,18})$","description":"Generation whose renewal failed, or \"0\" when none did: whoever had no part in it counts it too."},"code":{"type":"string","pattern":"^E_[A-Z_]{1,40}$"},"text":{"type":"string","pattern":"^[^\\u0000]{0,512}$"}}}]},"carrier":{"description":"How this register travels, and how this master sees the registers of others.","type":"object","additionalProperties":false,"required":["uses","sees"],"properties":{"uses":{"type":"string","enum":["in-place","both","fresh-name"],"description":"Where frames after this one stand."},"sees":{"type":"string","enum":["unknown","either","in-place","fresh-name"],"description":"Which way shows this master what others write without delay."}}},"calls":{"$comment":"opaque","description":"Null, or the doorbells of calls and replies. Judged bell by bell; wrong ones are counted and ring nobody."},"digest":{"type":"string","pattern":"^[0-9a-f]{64}$"}}};
+const schema32 = {"description":"Of a listing of the inputs, one share in `shares` is in the ledger.","type":"object","additionalProperties":false,"required":["names","shares","found","added"],"properties":{"names":{"type":"string","pattern":"^[0-9a-f]{32}$","description":"Digest of all names that were listed."},"shares":{"type":"integer","minimum":1,"maximum":1024},"found":{"type":"integer","minimum":0,"maximum":9007199254740991},"added":{"type":"integer","minimum":0,"maximum":9007199254740991}}};
 const func0 = Object.prototype.hasOwnProperty;
 const pattern4 = new RegExp("^([0-9a-f]{64})?$", "u");
 const pattern5 = new RegExp("^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$", "u");
@@ -301,14 +320,14 @@ const pattern6 = new RegExp("^[0-9a-f]{32}$", "u");
 const pattern7 = new RegExp("^[0-9a-f]{64}$", "u");
 const pattern8 = new RegExp("^[a-z0-9-]{1,64}$", "u");
 const pattern12 = new RegExp("^[^\\u0000]{0,512}$", "u");
-const pattern16 = new RegExp("^[0-9a-f]{12}$", "u");
-const pattern17 = new RegExp("^[^\\u0000]{0,64}$", "u");
-const pattern21 = new RegExp("^[^\\u0000]{0,128}$", "u");
-const pattern25 = new RegExp("^(0|[1-9][0-9]{0,18})$", "u");
-const pattern26 = new RegExp("^E_[A-Z_]{1,40}$", "u");
+const pattern18 = new RegExp("^[0-9a-f]{12}$", "u");
+const pattern19 = new RegExp("^[^\\u0000]{0,64}$", "u");
+const pattern23 = new RegExp("^[^\\u0000]{0,128}$", "u");
+const pattern28 = new RegExp("^(0|[1-9][0-9]{0,18})$", "u");
+const pattern29 = new RegExp("^E_[A-Z_]{1,40}$", "u");
 
 function validate20(data, {instancePath="", parentData, parentDataProperty, rootData=data, dynamicAnchors={}}={}){
-/*# sourceURL="flockstep-frame-v3" */;
+/*# sourceURL="flockstep-frame-v4" */;
 let vErrors = null;
 let errors = 0;
 const evaluated0 = validate20.evaluated;
@@ -342,7 +361,7 @@ if(typeof data0 !== "string"){
 validate20.errors = [{instancePath:instancePath+"/schema",schemaPath:"#/properties/schema/type",keyword:"type",params:{type: "string"},message:"must be string"}];
 return false;
 }
-if(!(((data0 === "flockstep-frame-v1") || (data0 === "flockstep-frame-v2")) || (data0 === "flockstep-frame-v3"))){
+if(!((((data0 === "flockstep-frame-v1") || (data0 === "flockstep-frame-v2")) || (data0 === "flockstep-frame-v3")) || (data0 === "flockstep-frame-v4"))){
 validate20.errors = [{instancePath:instancePath+"/schema",schemaPath:"#/properties/schema/enum",keyword:"enum",params:{allowedValues: schema31.properties.schema.enum},message:"must be equal to one of the allowed values"}];
 return false;
 }
@@ -1822,11 +1841,13 @@ else {
 var valid13 = true;
 }
 if(valid13){
-if(data31.hungry !== undefined && func0.call(data31, "hungry")){
-let data41 = data31.hungry;
+if(data31.sources !== undefined && func0.call(data31, "sources")){
+let data41 = data31.sources;
 const _errs109 = errors;
-if(!(((typeof data41 == "number") && (!(data41 % 1) && !isNaN(data41))) && (isFinite(data41)))){
-const err77 = {instancePath:instancePath+"/work/hungry",schemaPath:"#/properties/work/anyOf/1/properties/hungry/type",keyword:"type",params:{type: "integer"},message:"must be integer"};
+if(errors === _errs109){
+if(typeof data41 === "string"){
+if(!pattern6.test(data41)){
+const err77 = {instancePath:instancePath+"/work/sources",schemaPath:"#/properties/work/anyOf/1/properties/sources/pattern",keyword:"pattern",params:{pattern: "^[0-9a-f]{32}$"},message:"must match pattern \""+"^[0-9a-f]{32}$"+"\""};
 if(vErrors === null){
 vErrors = [err77];
 }
@@ -1835,10 +1856,9 @@ vErrors.push(err77);
 }
 errors++;
 }
-if(errors === _errs109){
-if((typeof data41 == "number") && (isFinite(data41))){
-if(data41 > 9007199254740991 || isNaN(data41)){
-const err78 = {instancePath:instancePath+"/work/hungry",schemaPath:"#/properties/work/anyOf/1/properties/hungry/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"};
+}
+else {
+const err78 = {instancePath:instancePath+"/work/sources",schemaPath:"#/properties/work/anyOf/1/properties/sources/type",keyword:"type",params:{type: "string"},message:"must be string"};
 if(vErrors === null){
 vErrors = [err78];
 }
@@ -1847,9 +1867,22 @@ vErrors.push(err78);
 }
 errors++;
 }
+}
+var valid13 = _errs109 === errors;
+}
 else {
-if(data41 < 0 || isNaN(data41)){
-const err79 = {instancePath:instancePath+"/work/hungry",schemaPath:"#/properties/work/anyOf/1/properties/hungry/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"};
+var valid13 = true;
+}
+if(valid13){
+if(data31.listing !== undefined && func0.call(data31, "listing")){
+let data42 = data31.listing;
+const _errs111 = errors;
+const _errs112 = errors;
+if(errors === _errs112){
+if(data42 && typeof data42 == "object" && !Array.isArray(data42)){
+let missing6;
+if((((((data42.names === undefined) || (!(func0.call(data42, "names")))) && (missing6 = "names")) || (((data42.shares === undefined) || (!(func0.call(data42, "shares")))) && (missing6 = "shares"))) || (((data42.found === undefined) || (!(func0.call(data42, "found")))) && (missing6 = "found"))) || (((data42.added === undefined) || (!(func0.call(data42, "added")))) && (missing6 = "added"))){
+const err79 = {instancePath:instancePath+"/work/listing",schemaPath:"#/$defs/listing/required",keyword:"required",params:{missingProperty: missing6},message:"must have required property '"+missing6+"'"};
 if(vErrors === null){
 vErrors = [err79];
 }
@@ -1858,20 +1891,11 @@ vErrors.push(err79);
 }
 errors++;
 }
-}
-}
-}
-var valid13 = _errs109 === errors;
-}
 else {
-var valid13 = true;
-}
-if(valid13){
-if(data31.taken !== undefined && func0.call(data31, "taken")){
-let data42 = data31.taken;
-const _errs111 = errors;
-if(!(((typeof data42 == "number") && (!(data42 % 1) && !isNaN(data42))) && (isFinite(data42)))){
-const err80 = {instancePath:instancePath+"/work/taken",schemaPath:"#/properties/work/anyOf/1/properties/taken/type",keyword:"type",params:{type: "integer"},message:"must be integer"};
+const _errs114 = errors;
+for(const key6 of Object.keys(data42)){
+if(!((((key6 === "names") || (key6 === "shares")) || (key6 === "found")) || (key6 === "added"))){
+const err80 = {instancePath:instancePath+"/work/listing",schemaPath:"#/$defs/listing/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key6},message:"must NOT have additional properties"};
 if(vErrors === null){
 vErrors = [err80];
 }
@@ -1879,11 +1903,17 @@ else {
 vErrors.push(err80);
 }
 errors++;
+break;
 }
-if(errors === _errs111){
-if((typeof data42 == "number") && (isFinite(data42))){
-if(data42 > 9007199254740991 || isNaN(data42)){
-const err81 = {instancePath:instancePath+"/work/taken",schemaPath:"#/properties/work/anyOf/1/properties/taken/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"};
+}
+if(_errs114 === errors){
+if(data42.names !== undefined && func0.call(data42, "names")){
+let data43 = data42.names;
+const _errs115 = errors;
+if(errors === _errs115){
+if(typeof data43 === "string"){
+if(!pattern6.test(data43)){
+const err81 = {instancePath:instancePath+"/work/listing/names",schemaPath:"#/$defs/listing/properties/names/pattern",keyword:"pattern",params:{pattern: "^[0-9a-f]{32}$"},message:"must match pattern \""+"^[0-9a-f]{32}$"+"\""};
 if(vErrors === null){
 vErrors = [err81];
 }
@@ -1892,9 +1922,9 @@ vErrors.push(err81);
 }
 errors++;
 }
+}
 else {
-if(data42 < 0 || isNaN(data42)){
-const err82 = {instancePath:instancePath+"/work/taken",schemaPath:"#/properties/work/anyOf/1/properties/taken/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"};
+const err82 = {instancePath:instancePath+"/work/listing/names",schemaPath:"#/$defs/listing/properties/names/type",keyword:"type",params:{type: "string"},message:"must be string"};
 if(vErrors === null){
 vErrors = [err82];
 }
@@ -1904,18 +1934,17 @@ vErrors.push(err82);
 errors++;
 }
 }
-}
-}
-var valid13 = _errs111 === errors;
+var valid16 = _errs115 === errors;
 }
 else {
-var valid13 = true;
+var valid16 = true;
 }
-if(valid13){
-if(data31.failing !== undefined && func0.call(data31, "failing")){
-const _errs113 = errors;
-if(typeof data31.failing !== "boolean"){
-const err83 = {instancePath:instancePath+"/work/failing",schemaPath:"#/properties/work/anyOf/1/properties/failing/type",keyword:"type",params:{type: "boolean"},message:"must be boolean"};
+if(valid16){
+if(data42.shares !== undefined && func0.call(data42, "shares")){
+let data44 = data42.shares;
+const _errs117 = errors;
+if(!(((typeof data44 == "number") && (!(data44 % 1) && !isNaN(data44))) && (isFinite(data44)))){
+const err83 = {instancePath:instancePath+"/work/listing/shares",schemaPath:"#/$defs/listing/properties/shares/type",keyword:"type",params:{type: "integer"},message:"must be integer"};
 if(vErrors === null){
 vErrors = [err83];
 }
@@ -1924,20 +1953,10 @@ vErrors.push(err83);
 }
 errors++;
 }
-var valid13 = _errs113 === errors;
-}
-else {
-var valid13 = true;
-}
-if(valid13){
-if(data31.shown !== undefined && func0.call(data31, "shown")){
-let data44 = data31.shown;
-const _errs115 = errors;
-if(errors === _errs115){
-if(data44 && typeof data44 == "object" && !Array.isArray(data44)){
-let missing6;
-if((((((data44.workers === undefined) || (!(func0.call(data44, "workers")))) && (missing6 = "workers")) || (((data44.busy === undefined) || (!(func0.call(data44, "busy")))) && (missing6 = "busy"))) || (((data44.held === undefined) || (!(func0.call(data44, "held")))) && (missing6 = "held"))) || (((data44.failures === undefined) || (!(func0.call(data44, "failures")))) && (missing6 = "failures"))){
-const err84 = {instancePath:instancePath+"/work/shown",schemaPath:"#/properties/work/anyOf/1/properties/shown/required",keyword:"required",params:{missingProperty: missing6},message:"must have required property '"+missing6+"'"};
+if(errors === _errs117){
+if((typeof data44 == "number") && (isFinite(data44))){
+if(data44 > 1024 || isNaN(data44)){
+const err84 = {instancePath:instancePath+"/work/listing/shares",schemaPath:"#/$defs/listing/properties/shares/maximum",keyword:"maximum",params:{comparison: "<=", limit: 1024},message:"must be <= 1024"};
 if(vErrors === null){
 vErrors = [err84];
 }
@@ -1947,10 +1966,8 @@ vErrors.push(err84);
 errors++;
 }
 else {
-const _errs117 = errors;
-for(const key6 of Object.keys(data44)){
-if(!(((((key6 === "workers") || (key6 === "busy")) || (key6 === "held")) || (key6 === "slowest")) || (key6 === "failures"))){
-const err85 = {instancePath:instancePath+"/work/shown",schemaPath:"#/properties/work/anyOf/1/properties/shown/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key6},message:"must NOT have additional properties"};
+if(data44 < 1 || isNaN(data44)){
+const err85 = {instancePath:instancePath+"/work/listing/shares",schemaPath:"#/$defs/listing/properties/shares/minimum",keyword:"minimum",params:{comparison: ">=", limit: 1},message:"must be >= 1"};
 if(vErrors === null){
 vErrors = [err85];
 }
@@ -1958,15 +1975,21 @@ else {
 vErrors.push(err85);
 }
 errors++;
-break;
 }
 }
-if(_errs117 === errors){
-if(data44.workers !== undefined && func0.call(data44, "workers")){
-let data45 = data44.workers;
-const _errs118 = errors;
+}
+}
+var valid16 = _errs117 === errors;
+}
+else {
+var valid16 = true;
+}
+if(valid16){
+if(data42.found !== undefined && func0.call(data42, "found")){
+let data45 = data42.found;
+const _errs119 = errors;
 if(!(((typeof data45 == "number") && (!(data45 % 1) && !isNaN(data45))) && (isFinite(data45)))){
-const err86 = {instancePath:instancePath+"/work/shown/workers",schemaPath:"#/properties/work/anyOf/1/properties/shown/properties/workers/type",keyword:"type",params:{type: "integer"},message:"must be integer"};
+const err86 = {instancePath:instancePath+"/work/listing/found",schemaPath:"#/$defs/listing/properties/found/type",keyword:"type",params:{type: "integer"},message:"must be integer"};
 if(vErrors === null){
 vErrors = [err86];
 }
@@ -1975,10 +1998,10 @@ vErrors.push(err86);
 }
 errors++;
 }
-if(errors === _errs118){
+if(errors === _errs119){
 if((typeof data45 == "number") && (isFinite(data45))){
-if(data45 > 65536 || isNaN(data45)){
-const err87 = {instancePath:instancePath+"/work/shown/workers",schemaPath:"#/properties/work/anyOf/1/properties/shown/properties/workers/maximum",keyword:"maximum",params:{comparison: "<=", limit: 65536},message:"must be <= 65536"};
+if(data45 > 9007199254740991 || isNaN(data45)){
+const err87 = {instancePath:instancePath+"/work/listing/found",schemaPath:"#/$defs/listing/properties/found/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"};
 if(vErrors === null){
 vErrors = [err87];
 }
@@ -1989,7 +2012,7 @@ errors++;
 }
 else {
 if(data45 < 0 || isNaN(data45)){
-const err88 = {instancePath:instancePath+"/work/shown/workers",schemaPath:"#/properties/work/anyOf/1/properties/shown/properties/workers/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"};
+const err88 = {instancePath:instancePath+"/work/listing/found",schemaPath:"#/$defs/listing/properties/found/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"};
 if(vErrors === null){
 vErrors = [err88];
 }
@@ -2001,17 +2024,17 @@ errors++;
 }
 }
 }
-var valid15 = _errs118 === errors;
+var valid16 = _errs119 === errors;
 }
 else {
-var valid15 = true;
+var valid16 = true;
 }
-if(valid15){
-if(data44.busy !== undefined && func0.call(data44, "busy")){
-let data46 = data44.busy;
-const _errs120 = errors;
+if(valid16){
+if(data42.added !== undefined && func0.call(data42, "added")){
+let data46 = data42.added;
+const _errs121 = errors;
 if(!(((typeof data46 == "number") && (!(data46 % 1) && !isNaN(data46))) && (isFinite(data46)))){
-const err89 = {instancePath:instancePath+"/work/shown/busy",schemaPath:"#/properties/work/anyOf/1/properties/shown/properties/busy/type",keyword:"type",params:{type: "integer"},message:"must be integer"};
+const err89 = {instancePath:instancePath+"/work/listing/added",schemaPath:"#/$defs/listing/properties/added/type",keyword:"type",params:{type: "integer"},message:"must be integer"};
 if(vErrors === null){
 vErrors = [err89];
 }
@@ -2020,10 +2043,10 @@ vErrors.push(err89);
 }
 errors++;
 }
-if(errors === _errs120){
+if(errors === _errs121){
 if((typeof data46 == "number") && (isFinite(data46))){
-if(data46 > 65536 || isNaN(data46)){
-const err90 = {instancePath:instancePath+"/work/shown/busy",schemaPath:"#/properties/work/anyOf/1/properties/shown/properties/busy/maximum",keyword:"maximum",params:{comparison: "<=", limit: 65536},message:"must be <= 65536"};
+if(data46 > 9007199254740991 || isNaN(data46)){
+const err90 = {instancePath:instancePath+"/work/listing/added",schemaPath:"#/$defs/listing/properties/added/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"};
 if(vErrors === null){
 vErrors = [err90];
 }
@@ -2034,7 +2057,7 @@ errors++;
 }
 else {
 if(data46 < 0 || isNaN(data46)){
-const err91 = {instancePath:instancePath+"/work/shown/busy",schemaPath:"#/properties/work/anyOf/1/properties/shown/properties/busy/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"};
+const err91 = {instancePath:instancePath+"/work/listing/added",schemaPath:"#/$defs/listing/properties/added/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"};
 if(vErrors === null){
 vErrors = [err91];
 }
@@ -2046,17 +2069,19 @@ errors++;
 }
 }
 }
-var valid15 = _errs120 === errors;
+var valid16 = _errs121 === errors;
 }
 else {
-var valid15 = true;
+var valid16 = true;
 }
-if(valid15){
-if(data44.held !== undefined && func0.call(data44, "held")){
-let data47 = data44.held;
-const _errs122 = errors;
-if(!(((typeof data47 == "number") && (!(data47 % 1) && !isNaN(data47))) && (isFinite(data47)))){
-const err92 = {instancePath:instancePath+"/work/shown/held",schemaPath:"#/properties/work/anyOf/1/properties/shown/properties/held/type",keyword:"type",params:{type: "integer"},message:"must be integer"};
+}
+}
+}
+}
+}
+}
+else {
+const err92 = {instancePath:instancePath+"/work/listing",schemaPath:"#/$defs/listing/type",keyword:"type",params:{type: "object"},message:"must be object"};
 if(vErrors === null){
 vErrors = [err92];
 }
@@ -2065,10 +2090,18 @@ vErrors.push(err92);
 }
 errors++;
 }
-if(errors === _errs122){
-if((typeof data47 == "number") && (isFinite(data47))){
-if(data47 > 9007199254740991 || isNaN(data47)){
-const err93 = {instancePath:instancePath+"/work/shown/held",schemaPath:"#/properties/work/anyOf/1/properties/shown/properties/held/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"};
+}
+var valid13 = _errs111 === errors;
+}
+else {
+var valid13 = true;
+}
+if(valid13){
+if(data31.hungry !== undefined && func0.call(data31, "hungry")){
+let data47 = data31.hungry;
+const _errs123 = errors;
+if(!(((typeof data47 == "number") && (!(data47 % 1) && !isNaN(data47))) && (isFinite(data47)))){
+const err93 = {instancePath:instancePath+"/work/hungry",schemaPath:"#/properties/work/anyOf/1/properties/hungry/type",keyword:"type",params:{type: "integer"},message:"must be integer"};
 if(vErrors === null){
 vErrors = [err93];
 }
@@ -2077,9 +2110,10 @@ vErrors.push(err93);
 }
 errors++;
 }
-else {
-if(data47 < 0 || isNaN(data47)){
-const err94 = {instancePath:instancePath+"/work/shown/held",schemaPath:"#/properties/work/anyOf/1/properties/shown/properties/held/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"};
+if(errors === _errs123){
+if((typeof data47 == "number") && (isFinite(data47))){
+if(data47 > 9007199254740991 || isNaN(data47)){
+const err94 = {instancePath:instancePath+"/work/hungry",schemaPath:"#/properties/work/anyOf/1/properties/hungry/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"};
 if(vErrors === null){
 vErrors = [err94];
 }
@@ -2088,23 +2122,9 @@ vErrors.push(err94);
 }
 errors++;
 }
-}
-}
-}
-var valid15 = _errs122 === errors;
-}
 else {
-var valid15 = true;
-}
-if(valid15){
-if(data44.slowest !== undefined && func0.call(data44, "slowest")){
-let data48 = data44.slowest;
-const _errs124 = errors;
-if(errors === _errs124){
-if(data48 && typeof data48 == "object" && !Array.isArray(data48)){
-let missing7;
-if(((((data48.item === undefined) || (!(func0.call(data48, "item")))) && (missing7 = "item")) || (((data48.name === undefined) || (!(func0.call(data48, "name")))) && (missing7 = "name"))) || (((data48.ranMs === undefined) || (!(func0.call(data48, "ranMs")))) && (missing7 = "ranMs"))){
-const err95 = {instancePath:instancePath+"/work/shown/slowest",schemaPath:"#/properties/work/anyOf/1/properties/shown/properties/slowest/required",keyword:"required",params:{missingProperty: missing7},message:"must have required property '"+missing7+"'"};
+if(data47 < 0 || isNaN(data47)){
+const err95 = {instancePath:instancePath+"/work/hungry",schemaPath:"#/properties/work/anyOf/1/properties/hungry/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"};
 if(vErrors === null){
 vErrors = [err95];
 }
@@ -2113,11 +2133,20 @@ vErrors.push(err95);
 }
 errors++;
 }
+}
+}
+}
+var valid13 = _errs123 === errors;
+}
 else {
-const _errs126 = errors;
-for(const key7 of Object.keys(data48)){
-if(!(((key7 === "item") || (key7 === "name")) || (key7 === "ranMs"))){
-const err96 = {instancePath:instancePath+"/work/shown/slowest",schemaPath:"#/properties/work/anyOf/1/properties/shown/properties/slowest/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key7},message:"must NOT have additional properties"};
+var valid13 = true;
+}
+if(valid13){
+if(data31.taken !== undefined && func0.call(data31, "taken")){
+let data48 = data31.taken;
+const _errs125 = errors;
+if(!(((typeof data48 == "number") && (!(data48 % 1) && !isNaN(data48))) && (isFinite(data48)))){
+const err96 = {instancePath:instancePath+"/work/taken",schemaPath:"#/properties/work/anyOf/1/properties/taken/type",keyword:"type",params:{type: "integer"},message:"must be integer"};
 if(vErrors === null){
 vErrors = [err96];
 }
@@ -2125,17 +2154,11 @@ else {
 vErrors.push(err96);
 }
 errors++;
-break;
 }
-}
-if(_errs126 === errors){
-if(data48.item !== undefined && func0.call(data48, "item")){
-let data49 = data48.item;
-const _errs127 = errors;
-if(errors === _errs127){
-if(typeof data49 === "string"){
-if(!pattern16.test(data49)){
-const err97 = {instancePath:instancePath+"/work/shown/slowest/item",schemaPath:"#/properties/work/anyOf/1/properties/shown/properties/slowest/properties/item/pattern",keyword:"pattern",params:{pattern: "^[0-9a-f]{12}$"},message:"must match pattern \""+"^[0-9a-f]{12}$"+"\""};
+if(errors === _errs125){
+if((typeof data48 == "number") && (isFinite(data48))){
+if(data48 > 9007199254740991 || isNaN(data48)){
+const err97 = {instancePath:instancePath+"/work/taken",schemaPath:"#/properties/work/anyOf/1/properties/taken/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"};
 if(vErrors === null){
 vErrors = [err97];
 }
@@ -2144,9 +2167,9 @@ vErrors.push(err97);
 }
 errors++;
 }
-}
 else {
-const err98 = {instancePath:instancePath+"/work/shown/slowest/item",schemaPath:"#/properties/work/anyOf/1/properties/shown/properties/slowest/properties/item/type",keyword:"type",params:{type: "string"},message:"must be string"};
+if(data48 < 0 || isNaN(data48)){
+const err98 = {instancePath:instancePath+"/work/taken",schemaPath:"#/properties/work/anyOf/1/properties/taken/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"};
 if(vErrors === null){
 vErrors = [err98];
 }
@@ -2156,19 +2179,18 @@ vErrors.push(err98);
 errors++;
 }
 }
-var valid16 = _errs127 === errors;
+}
+}
+var valid13 = _errs125 === errors;
 }
 else {
-var valid16 = true;
+var valid13 = true;
 }
-if(valid16){
-if(data48.name !== undefined && func0.call(data48, "name")){
-let data50 = data48.name;
-const _errs129 = errors;
-if(errors === _errs129){
-if(typeof data50 === "string"){
-if(!pattern17.test(data50)){
-const err99 = {instancePath:instancePath+"/work/shown/slowest/name",schemaPath:"#/properties/work/anyOf/1/properties/shown/properties/slowest/properties/name/pattern",keyword:"pattern",params:{pattern: "^[^\\u0000]{0,64}$"},message:"must match pattern \""+"^[^\\u0000]{0,64}$"+"\""};
+if(valid13){
+if(data31.failing !== undefined && func0.call(data31, "failing")){
+const _errs127 = errors;
+if(typeof data31.failing !== "boolean"){
+const err99 = {instancePath:instancePath+"/work/failing",schemaPath:"#/properties/work/anyOf/1/properties/failing/type",keyword:"type",params:{type: "boolean"},message:"must be boolean"};
 if(vErrors === null){
 vErrors = [err99];
 }
@@ -2177,9 +2199,20 @@ vErrors.push(err99);
 }
 errors++;
 }
+var valid13 = _errs127 === errors;
 }
 else {
-const err100 = {instancePath:instancePath+"/work/shown/slowest/name",schemaPath:"#/properties/work/anyOf/1/properties/shown/properties/slowest/properties/name/type",keyword:"type",params:{type: "string"},message:"must be string"};
+var valid13 = true;
+}
+if(valid13){
+if(data31.shown !== undefined && func0.call(data31, "shown")){
+let data50 = data31.shown;
+const _errs129 = errors;
+if(errors === _errs129){
+if(data50 && typeof data50 == "object" && !Array.isArray(data50)){
+let missing7;
+if((((((data50.workers === undefined) || (!(func0.call(data50, "workers")))) && (missing7 = "workers")) || (((data50.busy === undefined) || (!(func0.call(data50, "busy")))) && (missing7 = "busy"))) || (((data50.held === undefined) || (!(func0.call(data50, "held")))) && (missing7 = "held"))) || (((data50.failures === undefined) || (!(func0.call(data50, "failures")))) && (missing7 = "failures"))){
+const err100 = {instancePath:instancePath+"/work/shown",schemaPath:"#/properties/work/anyOf/1/properties/shown/required",keyword:"required",params:{missingProperty: missing7},message:"must have required property '"+missing7+"'"};
 if(vErrors === null){
 vErrors = [err100];
 }
@@ -2188,18 +2221,11 @@ vErrors.push(err100);
 }
 errors++;
 }
-}
-var valid16 = _errs129 === errors;
-}
 else {
-var valid16 = true;
-}
-if(valid16){
-if(data48.ranMs !== undefined && func0.call(data48, "ranMs")){
-let data51 = data48.ranMs;
 const _errs131 = errors;
-if(!(((typeof data51 == "number") && (!(data51 % 1) && !isNaN(data51))) && (isFinite(data51)))){
-const err101 = {instancePath:instancePath+"/work/shown/slowest/ranMs",schemaPath:"#/properties/work/anyOf/1/properties/shown/properties/slowest/properties/ranMs/type",keyword:"type",params:{type: "integer"},message:"must be integer"};
+for(const key7 of Object.keys(data50)){
+if(!(((((key7 === "workers") || (key7 === "busy")) || (key7 === "held")) || (key7 === "slowest")) || (key7 === "failures"))){
+const err101 = {instancePath:instancePath+"/work/shown",schemaPath:"#/properties/work/anyOf/1/properties/shown/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key7},message:"must NOT have additional properties"};
 if(vErrors === null){
 vErrors = [err101];
 }
@@ -2207,11 +2233,15 @@ else {
 vErrors.push(err101);
 }
 errors++;
+break;
 }
-if(errors === _errs131){
-if((typeof data51 == "number") && (isFinite(data51))){
-if(data51 > 9007199254740991 || isNaN(data51)){
-const err102 = {instancePath:instancePath+"/work/shown/slowest/ranMs",schemaPath:"#/properties/work/anyOf/1/properties/shown/properties/slowest/properties/ranMs/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"};
+}
+if(_errs131 === errors){
+if(data50.workers !== undefined && func0.call(data50, "workers")){
+let data51 = data50.workers;
+const _errs132 = errors;
+if(!(((typeof data51 == "number") && (!(data51 % 1) && !isNaN(data51))) && (isFinite(data51)))){
+const err102 = {instancePath:instancePath+"/work/shown/workers",schemaPath:"#/properties/work/anyOf/1/properties/shown/properties/workers/type",keyword:"type",params:{type: "integer"},message:"must be integer"};
 if(vErrors === null){
 vErrors = [err102];
 }
@@ -2220,9 +2250,10 @@ vErrors.push(err102);
 }
 errors++;
 }
-else {
-if(data51 < 0 || isNaN(data51)){
-const err103 = {instancePath:instancePath+"/work/shown/slowest/ranMs",schemaPath:"#/properties/work/anyOf/1/properties/shown/properties/slowest/properties/ranMs/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"};
+if(errors === _errs132){
+if((typeof data51 == "number") && (isFinite(data51))){
+if(data51 > 65536 || isNaN(data51)){
+const err103 = {instancePath:instancePath+"/work/shown/workers",schemaPath:"#/properties/work/anyOf/1/properties/shown/properties/workers/maximum",keyword:"maximum",params:{comparison: "<=", limit: 65536},message:"must be <= 65536"};
 if(vErrors === null){
 vErrors = [err103];
 }
@@ -2231,21 +2262,9 @@ vErrors.push(err103);
 }
 errors++;
 }
-}
-}
-}
-var valid16 = _errs131 === errors;
-}
 else {
-var valid16 = true;
-}
-}
-}
-}
-}
-}
-else {
-const err104 = {instancePath:instancePath+"/work/shown/slowest",schemaPath:"#/properties/work/anyOf/1/properties/shown/properties/slowest/type",keyword:"type",params:{type: "object"},message:"must be object"};
+if(data51 < 0 || isNaN(data51)){
+const err104 = {instancePath:instancePath+"/work/shown/workers",schemaPath:"#/properties/work/anyOf/1/properties/shown/properties/workers/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"};
 if(vErrors === null){
 vErrors = [err104];
 }
@@ -2255,19 +2274,19 @@ vErrors.push(err104);
 errors++;
 }
 }
-var valid15 = _errs124 === errors;
+}
+}
+var valid17 = _errs132 === errors;
 }
 else {
-var valid15 = true;
+var valid17 = true;
 }
-if(valid15){
-if(data44.failures !== undefined && func0.call(data44, "failures")){
-let data52 = data44.failures;
-const _errs133 = errors;
-if(errors === _errs133){
-if(Array.isArray(data52)){
-if(data52.length > 2){
-const err105 = {instancePath:instancePath+"/work/shown/failures",schemaPath:"#/properties/work/anyOf/1/properties/shown/properties/failures/maxItems",keyword:"maxItems",params:{limit: 2},message:"must NOT have more than 2 items"};
+if(valid17){
+if(data50.busy !== undefined && func0.call(data50, "busy")){
+let data52 = data50.busy;
+const _errs134 = errors;
+if(!(((typeof data52 == "number") && (!(data52 % 1) && !isNaN(data52))) && (isFinite(data52)))){
+const err105 = {instancePath:instancePath+"/work/shown/busy",schemaPath:"#/properties/work/anyOf/1/properties/shown/properties/busy/type",keyword:"type",params:{type: "integer"},message:"must be integer"};
 if(vErrors === null){
 vErrors = [err105];
 }
@@ -2276,17 +2295,10 @@ vErrors.push(err105);
 }
 errors++;
 }
-else {
-var valid17 = true;
-const len5 = data52.length;
-for(let i5=0; i5<len5; i5++){
-let data53 = data52[i5];
-const _errs135 = errors;
-if(errors === _errs135){
-if(data53 && typeof data53 == "object" && !Array.isArray(data53)){
-let missing8;
-if(((((((data53.number === undefined) || (!(func0.call(data53, "number")))) && (missing8 = "number")) || (((data53.item === undefined) || (!(func0.call(data53, "item")))) && (missing8 = "item"))) || (((data53.name === undefined) || (!(func0.call(data53, "name")))) && (missing8 = "name"))) || (((data53.reason === undefined) || (!(func0.call(data53, "reason")))) && (missing8 = "reason"))) || (((data53.said === undefined) || (!(func0.call(data53, "said")))) && (missing8 = "said"))){
-const err106 = {instancePath:instancePath+"/work/shown/failures/" + i5,schemaPath:"#/properties/work/anyOf/1/properties/shown/properties/failures/items/required",keyword:"required",params:{missingProperty: missing8},message:"must have required property '"+missing8+"'"};
+if(errors === _errs134){
+if((typeof data52 == "number") && (isFinite(data52))){
+if(data52 > 65536 || isNaN(data52)){
+const err106 = {instancePath:instancePath+"/work/shown/busy",schemaPath:"#/properties/work/anyOf/1/properties/shown/properties/busy/maximum",keyword:"maximum",params:{comparison: "<=", limit: 65536},message:"must be <= 65536"};
 if(vErrors === null){
 vErrors = [err106];
 }
@@ -2296,10 +2308,8 @@ vErrors.push(err106);
 errors++;
 }
 else {
-const _errs137 = errors;
-for(const key8 of Object.keys(data53)){
-if(!(((((key8 === "number") || (key8 === "item")) || (key8 === "name")) || (key8 === "reason")) || (key8 === "said"))){
-const err107 = {instancePath:instancePath+"/work/shown/failures/" + i5,schemaPath:"#/properties/work/anyOf/1/properties/shown/properties/failures/items/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key8},message:"must NOT have additional properties"};
+if(data52 < 0 || isNaN(data52)){
+const err107 = {instancePath:instancePath+"/work/shown/busy",schemaPath:"#/properties/work/anyOf/1/properties/shown/properties/busy/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"};
 if(vErrors === null){
 vErrors = [err107];
 }
@@ -2307,15 +2317,21 @@ else {
 vErrors.push(err107);
 }
 errors++;
-break;
 }
 }
-if(_errs137 === errors){
-if(data53.number !== undefined && func0.call(data53, "number")){
-let data54 = data53.number;
-const _errs138 = errors;
-if(!(((typeof data54 == "number") && (!(data54 % 1) && !isNaN(data54))) && (isFinite(data54)))){
-const err108 = {instancePath:instancePath+"/work/shown/failures/" + i5+"/number",schemaPath:"#/properties/work/anyOf/1/properties/shown/properties/failures/items/properties/number/type",keyword:"type",params:{type: "integer"},message:"must be integer"};
+}
+}
+var valid17 = _errs134 === errors;
+}
+else {
+var valid17 = true;
+}
+if(valid17){
+if(data50.held !== undefined && func0.call(data50, "held")){
+let data53 = data50.held;
+const _errs136 = errors;
+if(!(((typeof data53 == "number") && (!(data53 % 1) && !isNaN(data53))) && (isFinite(data53)))){
+const err108 = {instancePath:instancePath+"/work/shown/held",schemaPath:"#/properties/work/anyOf/1/properties/shown/properties/held/type",keyword:"type",params:{type: "integer"},message:"must be integer"};
 if(vErrors === null){
 vErrors = [err108];
 }
@@ -2324,10 +2340,10 @@ vErrors.push(err108);
 }
 errors++;
 }
-if(errors === _errs138){
-if((typeof data54 == "number") && (isFinite(data54))){
-if(data54 > 9007199254740991 || isNaN(data54)){
-const err109 = {instancePath:instancePath+"/work/shown/failures/" + i5+"/number",schemaPath:"#/properties/work/anyOf/1/properties/shown/properties/failures/items/properties/number/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"};
+if(errors === _errs136){
+if((typeof data53 == "number") && (isFinite(data53))){
+if(data53 > 9007199254740991 || isNaN(data53)){
+const err109 = {instancePath:instancePath+"/work/shown/held",schemaPath:"#/properties/work/anyOf/1/properties/shown/properties/held/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"};
 if(vErrors === null){
 vErrors = [err109];
 }
@@ -2337,8 +2353,8 @@ vErrors.push(err109);
 errors++;
 }
 else {
-if(data54 < 1 || isNaN(data54)){
-const err110 = {instancePath:instancePath+"/work/shown/failures/" + i5+"/number",schemaPath:"#/properties/work/anyOf/1/properties/shown/properties/failures/items/properties/number/minimum",keyword:"minimum",params:{comparison: ">=", limit: 1},message:"must be >= 1"};
+if(data53 < 0 || isNaN(data53)){
+const err110 = {instancePath:instancePath+"/work/shown/held",schemaPath:"#/properties/work/anyOf/1/properties/shown/properties/held/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"};
 if(vErrors === null){
 vErrors = [err110];
 }
@@ -2350,19 +2366,20 @@ errors++;
 }
 }
 }
-var valid18 = _errs138 === errors;
+var valid17 = _errs136 === errors;
 }
 else {
-var valid18 = true;
+var valid17 = true;
 }
-if(valid18){
-if(data53.item !== undefined && func0.call(data53, "item")){
-let data55 = data53.item;
-const _errs140 = errors;
-if(errors === _errs140){
-if(typeof data55 === "string"){
-if(!pattern16.test(data55)){
-const err111 = {instancePath:instancePath+"/work/shown/failures/" + i5+"/item",schemaPath:"#/properties/work/anyOf/1/properties/shown/properties/failures/items/properties/item/pattern",keyword:"pattern",params:{pattern: "^[0-9a-f]{12}$"},message:"must match pattern \""+"^[0-9a-f]{12}$"+"\""};
+if(valid17){
+if(data50.slowest !== undefined && func0.call(data50, "slowest")){
+let data54 = data50.slowest;
+const _errs138 = errors;
+if(errors === _errs138){
+if(data54 && typeof data54 == "object" && !Array.isArray(data54)){
+let missing8;
+if(((((data54.item === undefined) || (!(func0.call(data54, "item")))) && (missing8 = "item")) || (((data54.name === undefined) || (!(func0.call(data54, "name")))) && (missing8 = "name"))) || (((data54.ranMs === undefined) || (!(func0.call(data54, "ranMs")))) && (missing8 = "ranMs"))){
+const err111 = {instancePath:instancePath+"/work/shown/slowest",schemaPath:"#/properties/work/anyOf/1/properties/shown/properties/slowest/required",keyword:"required",params:{missingProperty: missing8},message:"must have required property '"+missing8+"'"};
 if(vErrors === null){
 vErrors = [err111];
 }
@@ -2371,9 +2388,11 @@ vErrors.push(err111);
 }
 errors++;
 }
-}
 else {
-const err112 = {instancePath:instancePath+"/work/shown/failures/" + i5+"/item",schemaPath:"#/properties/work/anyOf/1/properties/shown/properties/failures/items/properties/item/type",keyword:"type",params:{type: "string"},message:"must be string"};
+const _errs140 = errors;
+for(const key8 of Object.keys(data54)){
+if(!(((key8 === "item") || (key8 === "name")) || (key8 === "ranMs"))){
+const err112 = {instancePath:instancePath+"/work/shown/slowest",schemaPath:"#/properties/work/anyOf/1/properties/shown/properties/slowest/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key8},message:"must NOT have additional properties"};
 if(vErrors === null){
 vErrors = [err112];
 }
@@ -2381,21 +2400,17 @@ else {
 vErrors.push(err112);
 }
 errors++;
+break;
 }
 }
-var valid18 = _errs140 === errors;
-}
-else {
-var valid18 = true;
-}
-if(valid18){
-if(data53.name !== undefined && func0.call(data53, "name")){
-let data56 = data53.name;
-const _errs142 = errors;
-if(errors === _errs142){
-if(typeof data56 === "string"){
-if(!pattern17.test(data56)){
-const err113 = {instancePath:instancePath+"/work/shown/failures/" + i5+"/name",schemaPath:"#/properties/work/anyOf/1/properties/shown/properties/failures/items/properties/name/pattern",keyword:"pattern",params:{pattern: "^[^\\u0000]{0,64}$"},message:"must match pattern \""+"^[^\\u0000]{0,64}$"+"\""};
+if(_errs140 === errors){
+if(data54.item !== undefined && func0.call(data54, "item")){
+let data55 = data54.item;
+const _errs141 = errors;
+if(errors === _errs141){
+if(typeof data55 === "string"){
+if(!pattern18.test(data55)){
+const err113 = {instancePath:instancePath+"/work/shown/slowest/item",schemaPath:"#/properties/work/anyOf/1/properties/shown/properties/slowest/properties/item/pattern",keyword:"pattern",params:{pattern: "^[0-9a-f]{12}$"},message:"must match pattern \""+"^[0-9a-f]{12}$"+"\""};
 if(vErrors === null){
 vErrors = [err113];
 }
@@ -2406,7 +2421,7 @@ errors++;
 }
 }
 else {
-const err114 = {instancePath:instancePath+"/work/shown/failures/" + i5+"/name",schemaPath:"#/properties/work/anyOf/1/properties/shown/properties/failures/items/properties/name/type",keyword:"type",params:{type: "string"},message:"must be string"};
+const err114 = {instancePath:instancePath+"/work/shown/slowest/item",schemaPath:"#/properties/work/anyOf/1/properties/shown/properties/slowest/properties/item/type",keyword:"type",params:{type: "string"},message:"must be string"};
 if(vErrors === null){
 vErrors = [err114];
 }
@@ -2416,19 +2431,19 @@ vErrors.push(err114);
 errors++;
 }
 }
-var valid18 = _errs142 === errors;
+var valid18 = _errs141 === errors;
 }
 else {
 var valid18 = true;
 }
 if(valid18){
-if(data53.reason !== undefined && func0.call(data53, "reason")){
-let data57 = data53.reason;
-const _errs144 = errors;
-if(errors === _errs144){
-if(typeof data57 === "string"){
-if(!pattern17.test(data57)){
-const err115 = {instancePath:instancePath+"/work/shown/failures/" + i5+"/reason",schemaPath:"#/properties/work/anyOf/1/properties/shown/properties/failures/items/properties/reason/pattern",keyword:"pattern",params:{pattern: "^[^\\u0000]{0,64}$"},message:"must match pattern \""+"^[^\\u0000]{0,64}$"+"\""};
+if(data54.name !== undefined && func0.call(data54, "name")){
+let data56 = data54.name;
+const _errs143 = errors;
+if(errors === _errs143){
+if(typeof data56 === "string"){
+if(!pattern19.test(data56)){
+const err115 = {instancePath:instancePath+"/work/shown/slowest/name",schemaPath:"#/properties/work/anyOf/1/properties/shown/properties/slowest/properties/name/pattern",keyword:"pattern",params:{pattern: "^[^\\u0000]{0,64}$"},message:"must match pattern \""+"^[^\\u0000]{0,64}$"+"\""};
 if(vErrors === null){
 vErrors = [err115];
 }
@@ -2439,7 +2454,7 @@ errors++;
 }
 }
 else {
-const err116 = {instancePath:instancePath+"/work/shown/failures/" + i5+"/reason",schemaPath:"#/properties/work/anyOf/1/properties/shown/properties/failures/items/properties/reason/type",keyword:"type",params:{type: "string"},message:"must be string"};
+const err116 = {instancePath:instancePath+"/work/shown/slowest/name",schemaPath:"#/properties/work/anyOf/1/properties/shown/properties/slowest/properties/name/type",keyword:"type",params:{type: "string"},message:"must be string"};
 if(vErrors === null){
 vErrors = [err116];
 }
@@ -2449,19 +2464,17 @@ vErrors.push(err116);
 errors++;
 }
 }
-var valid18 = _errs144 === errors;
+var valid18 = _errs143 === errors;
 }
 else {
 var valid18 = true;
 }
 if(valid18){
-if(data53.said !== undefined && func0.call(data53, "said")){
-let data58 = data53.said;
-const _errs146 = errors;
-if(errors === _errs146){
-if(typeof data58 === "string"){
-if(!pattern21.test(data58)){
-const err117 = {instancePath:instancePath+"/work/shown/failures/" + i5+"/said",schemaPath:"#/properties/work/anyOf/1/properties/shown/properties/failures/items/properties/said/pattern",keyword:"pattern",params:{pattern: "^[^\\u0000]{0,128}$"},message:"must match pattern \""+"^[^\\u0000]{0,128}$"+"\""};
+if(data54.ranMs !== undefined && func0.call(data54, "ranMs")){
+let data57 = data54.ranMs;
+const _errs145 = errors;
+if(!(((typeof data57 == "number") && (!(data57 % 1) && !isNaN(data57))) && (isFinite(data57)))){
+const err117 = {instancePath:instancePath+"/work/shown/slowest/ranMs",schemaPath:"#/properties/work/anyOf/1/properties/shown/properties/slowest/properties/ranMs/type",keyword:"type",params:{type: "integer"},message:"must be integer"};
 if(vErrors === null){
 vErrors = [err117];
 }
@@ -2470,9 +2483,10 @@ vErrors.push(err117);
 }
 errors++;
 }
-}
-else {
-const err118 = {instancePath:instancePath+"/work/shown/failures/" + i5+"/said",schemaPath:"#/properties/work/anyOf/1/properties/shown/properties/failures/items/properties/said/type",keyword:"type",params:{type: "string"},message:"must be string"};
+if(errors === _errs145){
+if((typeof data57 == "number") && (isFinite(data57))){
+if(data57 > 9007199254740991 || isNaN(data57)){
+const err118 = {instancePath:instancePath+"/work/shown/slowest/ranMs",schemaPath:"#/properties/work/anyOf/1/properties/shown/properties/slowest/properties/ranMs/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"};
 if(vErrors === null){
 vErrors = [err118];
 }
@@ -2481,21 +2495,9 @@ vErrors.push(err118);
 }
 errors++;
 }
-}
-var valid18 = _errs146 === errors;
-}
 else {
-var valid18 = true;
-}
-}
-}
-}
-}
-}
-}
-}
-else {
-const err119 = {instancePath:instancePath+"/work/shown/failures/" + i5,schemaPath:"#/properties/work/anyOf/1/properties/shown/properties/failures/items/type",keyword:"type",params:{type: "object"},message:"must be object"};
+if(data57 < 0 || isNaN(data57)){
+const err119 = {instancePath:instancePath+"/work/shown/slowest/ranMs",schemaPath:"#/properties/work/anyOf/1/properties/shown/properties/slowest/properties/ranMs/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"};
 if(vErrors === null){
 vErrors = [err119];
 }
@@ -2505,15 +2507,20 @@ vErrors.push(err119);
 errors++;
 }
 }
-var valid17 = _errs135 === errors;
-if(!valid17){
-break;
+}
+}
+var valid18 = _errs145 === errors;
+}
+else {
+var valid18 = true;
+}
+}
 }
 }
 }
 }
 else {
-const err120 = {instancePath:instancePath+"/work/shown/failures",schemaPath:"#/properties/work/anyOf/1/properties/shown/properties/failures/type",keyword:"type",params:{type: "array"},message:"must be array"};
+const err120 = {instancePath:instancePath+"/work/shown/slowest",schemaPath:"#/properties/work/anyOf/1/properties/shown/properties/slowest/type",keyword:"type",params:{type: "object"},message:"must be object"};
 if(vErrors === null){
 vErrors = [err120];
 }
@@ -2523,20 +2530,19 @@ vErrors.push(err120);
 errors++;
 }
 }
-var valid15 = _errs133 === errors;
+var valid17 = _errs138 === errors;
 }
 else {
-var valid15 = true;
+var valid17 = true;
 }
-}
-}
-}
-}
-}
-}
-}
-else {
-const err121 = {instancePath:instancePath+"/work/shown",schemaPath:"#/properties/work/anyOf/1/properties/shown/type",keyword:"type",params:{type: "object"},message:"must be object"};
+if(valid17){
+if(data50.failures !== undefined && func0.call(data50, "failures")){
+let data58 = data50.failures;
+const _errs147 = errors;
+if(errors === _errs147){
+if(Array.isArray(data58)){
+if(data58.length > 2){
+const err121 = {instancePath:instancePath+"/work/shown/failures",schemaPath:"#/properties/work/anyOf/1/properties/shown/properties/failures/maxItems",keyword:"maxItems",params:{limit: 2},message:"must NOT have more than 2 items"};
 if(vErrors === null){
 vErrors = [err121];
 }
@@ -2545,21 +2551,17 @@ vErrors.push(err121);
 }
 errors++;
 }
-}
-var valid13 = _errs115 === errors;
-}
 else {
-var valid13 = true;
-}
-if(valid13){
-if(data31.home !== undefined && func0.call(data31, "home")){
-let data59 = data31.home;
-const _errs148 = errors;
-if(errors === _errs148){
+var valid19 = true;
+const len5 = data58.length;
+for(let i5=0; i5<len5; i5++){
+let data59 = data58[i5];
+const _errs149 = errors;
+if(errors === _errs149){
 if(data59 && typeof data59 == "object" && !Array.isArray(data59)){
 let missing9;
-if((((((((((data59.items === undefined) || (!(func0.call(data59, "items")))) && (missing9 = "items")) || (((data59.pending === undefined) || (!(func0.call(data59, "pending")))) && (missing9 = "pending"))) || (((data59.leased === undefined) || (!(func0.call(data59, "leased")))) && (missing9 = "leased"))) || (((data59.committing === undefined) || (!(func0.call(data59, "committing")))) && (missing9 = "committing"))) || (((data59.done === undefined) || (!(func0.call(data59, "done")))) && (missing9 = "done"))) || (((data59.failed === undefined) || (!(func0.call(data59, "failed")))) && (missing9 = "failed"))) || (((data59.pendingIn === undefined) || (!(func0.call(data59, "pendingIn")))) && (missing9 = "pendingIn"))) || (((data59.failedIn === undefined) || (!(func0.call(data59, "failedIn")))) && (missing9 = "failedIn"))){
-const err122 = {instancePath:instancePath+"/work/home",schemaPath:"#/properties/work/anyOf/1/properties/home/required",keyword:"required",params:{missingProperty: missing9},message:"must have required property '"+missing9+"'"};
+if(((((((data59.number === undefined) || (!(func0.call(data59, "number")))) && (missing9 = "number")) || (((data59.item === undefined) || (!(func0.call(data59, "item")))) && (missing9 = "item"))) || (((data59.name === undefined) || (!(func0.call(data59, "name")))) && (missing9 = "name"))) || (((data59.reason === undefined) || (!(func0.call(data59, "reason")))) && (missing9 = "reason"))) || (((data59.said === undefined) || (!(func0.call(data59, "said")))) && (missing9 = "said"))){
+const err122 = {instancePath:instancePath+"/work/shown/failures/" + i5,schemaPath:"#/properties/work/anyOf/1/properties/shown/properties/failures/items/required",keyword:"required",params:{missingProperty: missing9},message:"must have required property '"+missing9+"'"};
 if(vErrors === null){
 vErrors = [err122];
 }
@@ -2569,10 +2571,10 @@ vErrors.push(err122);
 errors++;
 }
 else {
-const _errs150 = errors;
+const _errs151 = errors;
 for(const key9 of Object.keys(data59)){
-if(!((((((((key9 === "items") || (key9 === "pending")) || (key9 === "leased")) || (key9 === "committing")) || (key9 === "done")) || (key9 === "failed")) || (key9 === "pendingIn")) || (key9 === "failedIn"))){
-const err123 = {instancePath:instancePath+"/work/home",schemaPath:"#/properties/work/anyOf/1/properties/home/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key9},message:"must NOT have additional properties"};
+if(!(((((key9 === "number") || (key9 === "item")) || (key9 === "name")) || (key9 === "reason")) || (key9 === "said"))){
+const err123 = {instancePath:instancePath+"/work/shown/failures/" + i5,schemaPath:"#/properties/work/anyOf/1/properties/shown/properties/failures/items/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key9},message:"must NOT have additional properties"};
 if(vErrors === null){
 vErrors = [err123];
 }
@@ -2583,12 +2585,12 @@ errors++;
 break;
 }
 }
-if(_errs150 === errors){
-if(data59.items !== undefined && func0.call(data59, "items")){
-let data60 = data59.items;
-const _errs151 = errors;
+if(_errs151 === errors){
+if(data59.number !== undefined && func0.call(data59, "number")){
+let data60 = data59.number;
+const _errs152 = errors;
 if(!(((typeof data60 == "number") && (!(data60 % 1) && !isNaN(data60))) && (isFinite(data60)))){
-const err124 = {instancePath:instancePath+"/work/home/items",schemaPath:"#/properties/work/anyOf/1/properties/home/properties/items/type",keyword:"type",params:{type: "integer"},message:"must be integer"};
+const err124 = {instancePath:instancePath+"/work/shown/failures/" + i5+"/number",schemaPath:"#/properties/work/anyOf/1/properties/shown/properties/failures/items/properties/number/type",keyword:"type",params:{type: "integer"},message:"must be integer"};
 if(vErrors === null){
 vErrors = [err124];
 }
@@ -2597,10 +2599,10 @@ vErrors.push(err124);
 }
 errors++;
 }
-if(errors === _errs151){
+if(errors === _errs152){
 if((typeof data60 == "number") && (isFinite(data60))){
 if(data60 > 9007199254740991 || isNaN(data60)){
-const err125 = {instancePath:instancePath+"/work/home/items",schemaPath:"#/properties/work/anyOf/1/properties/home/properties/items/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"};
+const err125 = {instancePath:instancePath+"/work/shown/failures/" + i5+"/number",schemaPath:"#/properties/work/anyOf/1/properties/shown/properties/failures/items/properties/number/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"};
 if(vErrors === null){
 vErrors = [err125];
 }
@@ -2610,8 +2612,8 @@ vErrors.push(err125);
 errors++;
 }
 else {
-if(data60 < 0 || isNaN(data60)){
-const err126 = {instancePath:instancePath+"/work/home/items",schemaPath:"#/properties/work/anyOf/1/properties/home/properties/items/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"};
+if(data60 < 1 || isNaN(data60)){
+const err126 = {instancePath:instancePath+"/work/shown/failures/" + i5+"/number",schemaPath:"#/properties/work/anyOf/1/properties/shown/properties/failures/items/properties/number/minimum",keyword:"minimum",params:{comparison: ">=", limit: 1},message:"must be >= 1"};
 if(vErrors === null){
 vErrors = [err126];
 }
@@ -2623,17 +2625,19 @@ errors++;
 }
 }
 }
-var valid19 = _errs151 === errors;
+var valid20 = _errs152 === errors;
 }
 else {
-var valid19 = true;
+var valid20 = true;
 }
-if(valid19){
-if(data59.pending !== undefined && func0.call(data59, "pending")){
-let data61 = data59.pending;
-const _errs153 = errors;
-if(!(((typeof data61 == "number") && (!(data61 % 1) && !isNaN(data61))) && (isFinite(data61)))){
-const err127 = {instancePath:instancePath+"/work/home/pending",schemaPath:"#/properties/work/anyOf/1/properties/home/properties/pending/type",keyword:"type",params:{type: "integer"},message:"must be integer"};
+if(valid20){
+if(data59.item !== undefined && func0.call(data59, "item")){
+let data61 = data59.item;
+const _errs154 = errors;
+if(errors === _errs154){
+if(typeof data61 === "string"){
+if(!pattern18.test(data61)){
+const err127 = {instancePath:instancePath+"/work/shown/failures/" + i5+"/item",schemaPath:"#/properties/work/anyOf/1/properties/shown/properties/failures/items/properties/item/pattern",keyword:"pattern",params:{pattern: "^[0-9a-f]{12}$"},message:"must match pattern \""+"^[0-9a-f]{12}$"+"\""};
 if(vErrors === null){
 vErrors = [err127];
 }
@@ -2642,10 +2646,9 @@ vErrors.push(err127);
 }
 errors++;
 }
-if(errors === _errs153){
-if((typeof data61 == "number") && (isFinite(data61))){
-if(data61 > 9007199254740991 || isNaN(data61)){
-const err128 = {instancePath:instancePath+"/work/home/pending",schemaPath:"#/properties/work/anyOf/1/properties/home/properties/pending/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"};
+}
+else {
+const err128 = {instancePath:instancePath+"/work/shown/failures/" + i5+"/item",schemaPath:"#/properties/work/anyOf/1/properties/shown/properties/failures/items/properties/item/type",keyword:"type",params:{type: "string"},message:"must be string"};
 if(vErrors === null){
 vErrors = [err128];
 }
@@ -2654,9 +2657,20 @@ vErrors.push(err128);
 }
 errors++;
 }
+}
+var valid20 = _errs154 === errors;
+}
 else {
-if(data61 < 0 || isNaN(data61)){
-const err129 = {instancePath:instancePath+"/work/home/pending",schemaPath:"#/properties/work/anyOf/1/properties/home/properties/pending/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"};
+var valid20 = true;
+}
+if(valid20){
+if(data59.name !== undefined && func0.call(data59, "name")){
+let data62 = data59.name;
+const _errs156 = errors;
+if(errors === _errs156){
+if(typeof data62 === "string"){
+if(!pattern19.test(data62)){
+const err129 = {instancePath:instancePath+"/work/shown/failures/" + i5+"/name",schemaPath:"#/properties/work/anyOf/1/properties/shown/properties/failures/items/properties/name/pattern",keyword:"pattern",params:{pattern: "^[^\\u0000]{0,64}$"},message:"must match pattern \""+"^[^\\u0000]{0,64}$"+"\""};
 if(vErrors === null){
 vErrors = [err129];
 }
@@ -2666,19 +2680,8 @@ vErrors.push(err129);
 errors++;
 }
 }
-}
-}
-var valid19 = _errs153 === errors;
-}
 else {
-var valid19 = true;
-}
-if(valid19){
-if(data59.leased !== undefined && func0.call(data59, "leased")){
-let data62 = data59.leased;
-const _errs155 = errors;
-if(!(((typeof data62 == "number") && (!(data62 % 1) && !isNaN(data62))) && (isFinite(data62)))){
-const err130 = {instancePath:instancePath+"/work/home/leased",schemaPath:"#/properties/work/anyOf/1/properties/home/properties/leased/type",keyword:"type",params:{type: "integer"},message:"must be integer"};
+const err130 = {instancePath:instancePath+"/work/shown/failures/" + i5+"/name",schemaPath:"#/properties/work/anyOf/1/properties/shown/properties/failures/items/properties/name/type",keyword:"type",params:{type: "string"},message:"must be string"};
 if(vErrors === null){
 vErrors = [err130];
 }
@@ -2687,10 +2690,20 @@ vErrors.push(err130);
 }
 errors++;
 }
-if(errors === _errs155){
-if((typeof data62 == "number") && (isFinite(data62))){
-if(data62 > 9007199254740991 || isNaN(data62)){
-const err131 = {instancePath:instancePath+"/work/home/leased",schemaPath:"#/properties/work/anyOf/1/properties/home/properties/leased/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"};
+}
+var valid20 = _errs156 === errors;
+}
+else {
+var valid20 = true;
+}
+if(valid20){
+if(data59.reason !== undefined && func0.call(data59, "reason")){
+let data63 = data59.reason;
+const _errs158 = errors;
+if(errors === _errs158){
+if(typeof data63 === "string"){
+if(!pattern19.test(data63)){
+const err131 = {instancePath:instancePath+"/work/shown/failures/" + i5+"/reason",schemaPath:"#/properties/work/anyOf/1/properties/shown/properties/failures/items/properties/reason/pattern",keyword:"pattern",params:{pattern: "^[^\\u0000]{0,64}$"},message:"must match pattern \""+"^[^\\u0000]{0,64}$"+"\""};
 if(vErrors === null){
 vErrors = [err131];
 }
@@ -2699,9 +2712,9 @@ vErrors.push(err131);
 }
 errors++;
 }
+}
 else {
-if(data62 < 0 || isNaN(data62)){
-const err132 = {instancePath:instancePath+"/work/home/leased",schemaPath:"#/properties/work/anyOf/1/properties/home/properties/leased/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"};
+const err132 = {instancePath:instancePath+"/work/shown/failures/" + i5+"/reason",schemaPath:"#/properties/work/anyOf/1/properties/shown/properties/failures/items/properties/reason/type",keyword:"type",params:{type: "string"},message:"must be string"};
 if(vErrors === null){
 vErrors = [err132];
 }
@@ -2711,19 +2724,19 @@ vErrors.push(err132);
 errors++;
 }
 }
-}
-}
-var valid19 = _errs155 === errors;
+var valid20 = _errs158 === errors;
 }
 else {
-var valid19 = true;
+var valid20 = true;
 }
-if(valid19){
-if(data59.committing !== undefined && func0.call(data59, "committing")){
-let data63 = data59.committing;
-const _errs157 = errors;
-if(!(((typeof data63 == "number") && (!(data63 % 1) && !isNaN(data63))) && (isFinite(data63)))){
-const err133 = {instancePath:instancePath+"/work/home/committing",schemaPath:"#/properties/work/anyOf/1/properties/home/properties/committing/type",keyword:"type",params:{type: "integer"},message:"must be integer"};
+if(valid20){
+if(data59.said !== undefined && func0.call(data59, "said")){
+let data64 = data59.said;
+const _errs160 = errors;
+if(errors === _errs160){
+if(typeof data64 === "string"){
+if(!pattern23.test(data64)){
+const err133 = {instancePath:instancePath+"/work/shown/failures/" + i5+"/said",schemaPath:"#/properties/work/anyOf/1/properties/shown/properties/failures/items/properties/said/pattern",keyword:"pattern",params:{pattern: "^[^\\u0000]{0,128}$"},message:"must match pattern \""+"^[^\\u0000]{0,128}$"+"\""};
 if(vErrors === null){
 vErrors = [err133];
 }
@@ -2732,10 +2745,9 @@ vErrors.push(err133);
 }
 errors++;
 }
-if(errors === _errs157){
-if((typeof data63 == "number") && (isFinite(data63))){
-if(data63 > 9007199254740991 || isNaN(data63)){
-const err134 = {instancePath:instancePath+"/work/home/committing",schemaPath:"#/properties/work/anyOf/1/properties/home/properties/committing/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"};
+}
+else {
+const err134 = {instancePath:instancePath+"/work/shown/failures/" + i5+"/said",schemaPath:"#/properties/work/anyOf/1/properties/shown/properties/failures/items/properties/said/type",keyword:"type",params:{type: "string"},message:"must be string"};
 if(vErrors === null){
 vErrors = [err134];
 }
@@ -2744,9 +2756,21 @@ vErrors.push(err134);
 }
 errors++;
 }
+}
+var valid20 = _errs160 === errors;
+}
 else {
-if(data63 < 0 || isNaN(data63)){
-const err135 = {instancePath:instancePath+"/work/home/committing",schemaPath:"#/properties/work/anyOf/1/properties/home/properties/committing/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"};
+var valid20 = true;
+}
+}
+}
+}
+}
+}
+}
+}
+else {
+const err135 = {instancePath:instancePath+"/work/shown/failures/" + i5,schemaPath:"#/properties/work/anyOf/1/properties/shown/properties/failures/items/type",keyword:"type",params:{type: "object"},message:"must be object"};
 if(vErrors === null){
 vErrors = [err135];
 }
@@ -2756,19 +2780,15 @@ vErrors.push(err135);
 errors++;
 }
 }
+var valid19 = _errs149 === errors;
+if(!valid19){
+break;
 }
 }
-var valid19 = _errs157 === errors;
+}
 }
 else {
-var valid19 = true;
-}
-if(valid19){
-if(data59.done !== undefined && func0.call(data59, "done")){
-let data64 = data59.done;
-const _errs159 = errors;
-if(!(((typeof data64 == "number") && (!(data64 % 1) && !isNaN(data64))) && (isFinite(data64)))){
-const err136 = {instancePath:instancePath+"/work/home/done",schemaPath:"#/properties/work/anyOf/1/properties/home/properties/done/type",keyword:"type",params:{type: "integer"},message:"must be integer"};
+const err136 = {instancePath:instancePath+"/work/shown/failures",schemaPath:"#/properties/work/anyOf/1/properties/shown/properties/failures/type",keyword:"type",params:{type: "array"},message:"must be array"};
 if(vErrors === null){
 vErrors = [err136];
 }
@@ -2777,10 +2797,21 @@ vErrors.push(err136);
 }
 errors++;
 }
-if(errors === _errs159){
-if((typeof data64 == "number") && (isFinite(data64))){
-if(data64 > 9007199254740991 || isNaN(data64)){
-const err137 = {instancePath:instancePath+"/work/home/done",schemaPath:"#/properties/work/anyOf/1/properties/home/properties/done/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"};
+}
+var valid17 = _errs147 === errors;
+}
+else {
+var valid17 = true;
+}
+}
+}
+}
+}
+}
+}
+}
+else {
+const err137 = {instancePath:instancePath+"/work/shown",schemaPath:"#/properties/work/anyOf/1/properties/shown/type",keyword:"type",params:{type: "object"},message:"must be object"};
 if(vErrors === null){
 vErrors = [err137];
 }
@@ -2789,9 +2820,21 @@ vErrors.push(err137);
 }
 errors++;
 }
+}
+var valid13 = _errs129 === errors;
+}
 else {
-if(data64 < 0 || isNaN(data64)){
-const err138 = {instancePath:instancePath+"/work/home/done",schemaPath:"#/properties/work/anyOf/1/properties/home/properties/done/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"};
+var valid13 = true;
+}
+if(valid13){
+if(data31.home !== undefined && func0.call(data31, "home")){
+let data65 = data31.home;
+const _errs162 = errors;
+if(errors === _errs162){
+if(data65 && typeof data65 == "object" && !Array.isArray(data65)){
+let missing10;
+if((((((((((data65.items === undefined) || (!(func0.call(data65, "items")))) && (missing10 = "items")) || (((data65.pending === undefined) || (!(func0.call(data65, "pending")))) && (missing10 = "pending"))) || (((data65.leased === undefined) || (!(func0.call(data65, "leased")))) && (missing10 = "leased"))) || (((data65.committing === undefined) || (!(func0.call(data65, "committing")))) && (missing10 = "committing"))) || (((data65.done === undefined) || (!(func0.call(data65, "done")))) && (missing10 = "done"))) || (((data65.failed === undefined) || (!(func0.call(data65, "failed")))) && (missing10 = "failed"))) || (((data65.pendingIn === undefined) || (!(func0.call(data65, "pendingIn")))) && (missing10 = "pendingIn"))) || (((data65.failedIn === undefined) || (!(func0.call(data65, "failedIn")))) && (missing10 = "failedIn"))){
+const err138 = {instancePath:instancePath+"/work/home",schemaPath:"#/properties/work/anyOf/1/properties/home/required",keyword:"required",params:{missingProperty: missing10},message:"must have required property '"+missing10+"'"};
 if(vErrors === null){
 vErrors = [err138];
 }
@@ -2800,20 +2843,11 @@ vErrors.push(err138);
 }
 errors++;
 }
-}
-}
-}
-var valid19 = _errs159 === errors;
-}
 else {
-var valid19 = true;
-}
-if(valid19){
-if(data59.failed !== undefined && func0.call(data59, "failed")){
-let data65 = data59.failed;
-const _errs161 = errors;
-if(!(((typeof data65 == "number") && (!(data65 % 1) && !isNaN(data65))) && (isFinite(data65)))){
-const err139 = {instancePath:instancePath+"/work/home/failed",schemaPath:"#/properties/work/anyOf/1/properties/home/properties/failed/type",keyword:"type",params:{type: "integer"},message:"must be integer"};
+const _errs164 = errors;
+for(const key10 of Object.keys(data65)){
+if(!((((((((key10 === "items") || (key10 === "pending")) || (key10 === "leased")) || (key10 === "committing")) || (key10 === "done")) || (key10 === "failed")) || (key10 === "pendingIn")) || (key10 === "failedIn"))){
+const err139 = {instancePath:instancePath+"/work/home",schemaPath:"#/properties/work/anyOf/1/properties/home/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key10},message:"must NOT have additional properties"};
 if(vErrors === null){
 vErrors = [err139];
 }
@@ -2821,11 +2855,15 @@ else {
 vErrors.push(err139);
 }
 errors++;
+break;
 }
-if(errors === _errs161){
-if((typeof data65 == "number") && (isFinite(data65))){
-if(data65 > 9007199254740991 || isNaN(data65)){
-const err140 = {instancePath:instancePath+"/work/home/failed",schemaPath:"#/properties/work/anyOf/1/properties/home/properties/failed/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"};
+}
+if(_errs164 === errors){
+if(data65.items !== undefined && func0.call(data65, "items")){
+let data66 = data65.items;
+const _errs165 = errors;
+if(!(((typeof data66 == "number") && (!(data66 % 1) && !isNaN(data66))) && (isFinite(data66)))){
+const err140 = {instancePath:instancePath+"/work/home/items",schemaPath:"#/properties/work/anyOf/1/properties/home/properties/items/type",keyword:"type",params:{type: "integer"},message:"must be integer"};
 if(vErrors === null){
 vErrors = [err140];
 }
@@ -2834,9 +2872,10 @@ vErrors.push(err140);
 }
 errors++;
 }
-else {
-if(data65 < 0 || isNaN(data65)){
-const err141 = {instancePath:instancePath+"/work/home/failed",schemaPath:"#/properties/work/anyOf/1/properties/home/properties/failed/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"};
+if(errors === _errs165){
+if((typeof data66 == "number") && (isFinite(data66))){
+if(data66 > 9007199254740991 || isNaN(data66)){
+const err141 = {instancePath:instancePath+"/work/home/items",schemaPath:"#/properties/work/anyOf/1/properties/home/properties/items/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"};
 if(vErrors === null){
 vErrors = [err141];
 }
@@ -2845,22 +2884,9 @@ vErrors.push(err141);
 }
 errors++;
 }
-}
-}
-}
-var valid19 = _errs161 === errors;
-}
 else {
-var valid19 = true;
-}
-if(valid19){
-if(data59.pendingIn !== undefined && func0.call(data59, "pendingIn")){
-let data66 = data59.pendingIn;
-const _errs163 = errors;
-if(errors === _errs163){
-if(Array.isArray(data66)){
-if(data66.length > 256){
-const err142 = {instancePath:instancePath+"/work/home/pendingIn",schemaPath:"#/properties/work/anyOf/1/properties/home/properties/pendingIn/maxItems",keyword:"maxItems",params:{limit: 256},message:"must NOT have more than 256 items"};
+if(data66 < 0 || isNaN(data66)){
+const err142 = {instancePath:instancePath+"/work/home/items",schemaPath:"#/properties/work/anyOf/1/properties/home/properties/items/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"};
 if(vErrors === null){
 vErrors = [err142];
 }
@@ -2869,14 +2895,20 @@ vErrors.push(err142);
 }
 errors++;
 }
+}
+}
+}
+var valid21 = _errs165 === errors;
+}
 else {
-var valid20 = true;
-const len6 = data66.length;
-for(let i6=0; i6<len6; i6++){
-let data67 = data66[i6];
-const _errs165 = errors;
+var valid21 = true;
+}
+if(valid21){
+if(data65.pending !== undefined && func0.call(data65, "pending")){
+let data67 = data65.pending;
+const _errs167 = errors;
 if(!(((typeof data67 == "number") && (!(data67 % 1) && !isNaN(data67))) && (isFinite(data67)))){
-const err143 = {instancePath:instancePath+"/work/home/pendingIn/" + i6,schemaPath:"#/properties/work/anyOf/1/properties/home/properties/pendingIn/items/type",keyword:"type",params:{type: "integer"},message:"must be integer"};
+const err143 = {instancePath:instancePath+"/work/home/pending",schemaPath:"#/properties/work/anyOf/1/properties/home/properties/pending/type",keyword:"type",params:{type: "integer"},message:"must be integer"};
 if(vErrors === null){
 vErrors = [err143];
 }
@@ -2885,10 +2917,10 @@ vErrors.push(err143);
 }
 errors++;
 }
-if(errors === _errs165){
+if(errors === _errs167){
 if((typeof data67 == "number") && (isFinite(data67))){
-if(data67 > 255 || isNaN(data67)){
-const err144 = {instancePath:instancePath+"/work/home/pendingIn/" + i6,schemaPath:"#/properties/work/anyOf/1/properties/home/properties/pendingIn/items/maximum",keyword:"maximum",params:{comparison: "<=", limit: 255},message:"must be <= 255"};
+if(data67 > 9007199254740991 || isNaN(data67)){
+const err144 = {instancePath:instancePath+"/work/home/pending",schemaPath:"#/properties/work/anyOf/1/properties/home/properties/pending/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"};
 if(vErrors === null){
 vErrors = [err144];
 }
@@ -2899,7 +2931,7 @@ errors++;
 }
 else {
 if(data67 < 0 || isNaN(data67)){
-const err145 = {instancePath:instancePath+"/work/home/pendingIn/" + i6,schemaPath:"#/properties/work/anyOf/1/properties/home/properties/pendingIn/items/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"};
+const err145 = {instancePath:instancePath+"/work/home/pending",schemaPath:"#/properties/work/anyOf/1/properties/home/properties/pending/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"};
 if(vErrors === null){
 vErrors = [err145];
 }
@@ -2911,15 +2943,17 @@ errors++;
 }
 }
 }
-var valid20 = _errs165 === errors;
-if(!valid20){
-break;
-}
-}
-}
+var valid21 = _errs167 === errors;
 }
 else {
-const err146 = {instancePath:instancePath+"/work/home/pendingIn",schemaPath:"#/properties/work/anyOf/1/properties/home/properties/pendingIn/type",keyword:"type",params:{type: "array"},message:"must be array"};
+var valid21 = true;
+}
+if(valid21){
+if(data65.leased !== undefined && func0.call(data65, "leased")){
+let data68 = data65.leased;
+const _errs169 = errors;
+if(!(((typeof data68 == "number") && (!(data68 % 1) && !isNaN(data68))) && (isFinite(data68)))){
+const err146 = {instancePath:instancePath+"/work/home/leased",schemaPath:"#/properties/work/anyOf/1/properties/home/properties/leased/type",keyword:"type",params:{type: "integer"},message:"must be integer"};
 if(vErrors === null){
 vErrors = [err146];
 }
@@ -2928,20 +2962,10 @@ vErrors.push(err146);
 }
 errors++;
 }
-}
-var valid19 = _errs163 === errors;
-}
-else {
-var valid19 = true;
-}
-if(valid19){
-if(data59.failedIn !== undefined && func0.call(data59, "failedIn")){
-let data68 = data59.failedIn;
-const _errs167 = errors;
-if(errors === _errs167){
-if(Array.isArray(data68)){
-if(data68.length > 256){
-const err147 = {instancePath:instancePath+"/work/home/failedIn",schemaPath:"#/properties/work/anyOf/1/properties/home/properties/failedIn/maxItems",keyword:"maxItems",params:{limit: 256},message:"must NOT have more than 256 items"};
+if(errors === _errs169){
+if((typeof data68 == "number") && (isFinite(data68))){
+if(data68 > 9007199254740991 || isNaN(data68)){
+const err147 = {instancePath:instancePath+"/work/home/leased",schemaPath:"#/properties/work/anyOf/1/properties/home/properties/leased/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"};
 if(vErrors === null){
 vErrors = [err147];
 }
@@ -2951,13 +2975,8 @@ vErrors.push(err147);
 errors++;
 }
 else {
-var valid21 = true;
-const len7 = data68.length;
-for(let i7=0; i7<len7; i7++){
-let data69 = data68[i7];
-const _errs169 = errors;
-if(!(((typeof data69 == "number") && (!(data69 % 1) && !isNaN(data69))) && (isFinite(data69)))){
-const err148 = {instancePath:instancePath+"/work/home/failedIn/" + i7,schemaPath:"#/properties/work/anyOf/1/properties/home/properties/failedIn/items/type",keyword:"type",params:{type: "integer"},message:"must be integer"};
+if(data68 < 0 || isNaN(data68)){
+const err148 = {instancePath:instancePath+"/work/home/leased",schemaPath:"#/properties/work/anyOf/1/properties/home/properties/leased/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"};
 if(vErrors === null){
 vErrors = [err148];
 }
@@ -2966,10 +2985,20 @@ vErrors.push(err148);
 }
 errors++;
 }
-if(errors === _errs169){
-if((typeof data69 == "number") && (isFinite(data69))){
-if(data69 > 255 || isNaN(data69)){
-const err149 = {instancePath:instancePath+"/work/home/failedIn/" + i7,schemaPath:"#/properties/work/anyOf/1/properties/home/properties/failedIn/items/maximum",keyword:"maximum",params:{comparison: "<=", limit: 255},message:"must be <= 255"};
+}
+}
+}
+var valid21 = _errs169 === errors;
+}
+else {
+var valid21 = true;
+}
+if(valid21){
+if(data65.committing !== undefined && func0.call(data65, "committing")){
+let data69 = data65.committing;
+const _errs171 = errors;
+if(!(((typeof data69 == "number") && (!(data69 % 1) && !isNaN(data69))) && (isFinite(data69)))){
+const err149 = {instancePath:instancePath+"/work/home/committing",schemaPath:"#/properties/work/anyOf/1/properties/home/properties/committing/type",keyword:"type",params:{type: "integer"},message:"must be integer"};
 if(vErrors === null){
 vErrors = [err149];
 }
@@ -2978,9 +3007,10 @@ vErrors.push(err149);
 }
 errors++;
 }
-else {
-if(data69 < 0 || isNaN(data69)){
-const err150 = {instancePath:instancePath+"/work/home/failedIn/" + i7,schemaPath:"#/properties/work/anyOf/1/properties/home/properties/failedIn/items/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"};
+if(errors === _errs171){
+if((typeof data69 == "number") && (isFinite(data69))){
+if(data69 > 9007199254740991 || isNaN(data69)){
+const err150 = {instancePath:instancePath+"/work/home/committing",schemaPath:"#/properties/work/anyOf/1/properties/home/properties/committing/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"};
 if(vErrors === null){
 vErrors = [err150];
 }
@@ -2989,18 +3019,9 @@ vErrors.push(err150);
 }
 errors++;
 }
-}
-}
-}
-var valid21 = _errs169 === errors;
-if(!valid21){
-break;
-}
-}
-}
-}
 else {
-const err151 = {instancePath:instancePath+"/work/home/failedIn",schemaPath:"#/properties/work/anyOf/1/properties/home/properties/failedIn/type",keyword:"type",params:{type: "array"},message:"must be array"};
+if(data69 < 0 || isNaN(data69)){
+const err151 = {instancePath:instancePath+"/work/home/committing",schemaPath:"#/properties/work/anyOf/1/properties/home/properties/committing/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"};
 if(vErrors === null){
 vErrors = [err151];
 }
@@ -3010,23 +3031,19 @@ vErrors.push(err151);
 errors++;
 }
 }
-var valid19 = _errs167 === errors;
+}
+}
+var valid21 = _errs171 === errors;
 }
 else {
-var valid19 = true;
+var valid21 = true;
 }
-}
-}
-}
-}
-}
-}
-}
-}
-}
-}
-else {
-const err152 = {instancePath:instancePath+"/work/home",schemaPath:"#/properties/work/anyOf/1/properties/home/type",keyword:"type",params:{type: "object"},message:"must be object"};
+if(valid21){
+if(data65.done !== undefined && func0.call(data65, "done")){
+let data70 = data65.done;
+const _errs173 = errors;
+if(!(((typeof data70 == "number") && (!(data70 % 1) && !isNaN(data70))) && (isFinite(data70)))){
+const err152 = {instancePath:instancePath+"/work/home/done",schemaPath:"#/properties/work/anyOf/1/properties/home/properties/done/type",keyword:"type",params:{type: "integer"},message:"must be integer"};
 if(vErrors === null){
 vErrors = [err152];
 }
@@ -3035,21 +3052,10 @@ vErrors.push(err152);
 }
 errors++;
 }
-}
-var valid13 = _errs148 === errors;
-}
-else {
-var valid13 = true;
-}
-if(valid13){
-if(data31.totals !== undefined && func0.call(data31, "totals")){
-let data70 = data31.totals;
-const _errs171 = errors;
-if(errors === _errs171){
-if(data70 && typeof data70 == "object" && !Array.isArray(data70)){
-let missing10;
-if((((((((data70.items === undefined) || (!(func0.call(data70, "items")))) && (missing10 = "items")) || (((data70.pending === undefined) || (!(func0.call(data70, "pending")))) && (missing10 = "pending"))) || (((data70.leased === undefined) || (!(func0.call(data70, "leased")))) && (missing10 = "leased"))) || (((data70.committing === undefined) || (!(func0.call(data70, "committing")))) && (missing10 = "committing"))) || (((data70.done === undefined) || (!(func0.call(data70, "done")))) && (missing10 = "done"))) || (((data70.failed === undefined) || (!(func0.call(data70, "failed")))) && (missing10 = "failed"))){
-const err153 = {instancePath:instancePath+"/work/totals",schemaPath:"#/properties/work/anyOf/1/properties/totals/required",keyword:"required",params:{missingProperty: missing10},message:"must have required property '"+missing10+"'"};
+if(errors === _errs173){
+if((typeof data70 == "number") && (isFinite(data70))){
+if(data70 > 9007199254740991 || isNaN(data70)){
+const err153 = {instancePath:instancePath+"/work/home/done",schemaPath:"#/properties/work/anyOf/1/properties/home/properties/done/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"};
 if(vErrors === null){
 vErrors = [err153];
 }
@@ -3059,10 +3065,8 @@ vErrors.push(err153);
 errors++;
 }
 else {
-const _errs173 = errors;
-for(const key10 of Object.keys(data70)){
-if(!((((((key10 === "items") || (key10 === "pending")) || (key10 === "leased")) || (key10 === "committing")) || (key10 === "done")) || (key10 === "failed"))){
-const err154 = {instancePath:instancePath+"/work/totals",schemaPath:"#/properties/work/anyOf/1/properties/totals/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key10},message:"must NOT have additional properties"};
+if(data70 < 0 || isNaN(data70)){
+const err154 = {instancePath:instancePath+"/work/home/done",schemaPath:"#/properties/work/anyOf/1/properties/home/properties/done/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"};
 if(vErrors === null){
 vErrors = [err154];
 }
@@ -3070,15 +3074,21 @@ else {
 vErrors.push(err154);
 }
 errors++;
-break;
 }
 }
-if(_errs173 === errors){
-if(data70.items !== undefined && func0.call(data70, "items")){
-let data71 = data70.items;
-const _errs174 = errors;
+}
+}
+var valid21 = _errs173 === errors;
+}
+else {
+var valid21 = true;
+}
+if(valid21){
+if(data65.failed !== undefined && func0.call(data65, "failed")){
+let data71 = data65.failed;
+const _errs175 = errors;
 if(!(((typeof data71 == "number") && (!(data71 % 1) && !isNaN(data71))) && (isFinite(data71)))){
-const err155 = {instancePath:instancePath+"/work/totals/items",schemaPath:"#/properties/work/anyOf/1/properties/totals/properties/items/type",keyword:"type",params:{type: "integer"},message:"must be integer"};
+const err155 = {instancePath:instancePath+"/work/home/failed",schemaPath:"#/properties/work/anyOf/1/properties/home/properties/failed/type",keyword:"type",params:{type: "integer"},message:"must be integer"};
 if(vErrors === null){
 vErrors = [err155];
 }
@@ -3087,10 +3097,10 @@ vErrors.push(err155);
 }
 errors++;
 }
-if(errors === _errs174){
+if(errors === _errs175){
 if((typeof data71 == "number") && (isFinite(data71))){
 if(data71 > 9007199254740991 || isNaN(data71)){
-const err156 = {instancePath:instancePath+"/work/totals/items",schemaPath:"#/properties/work/anyOf/1/properties/totals/properties/items/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"};
+const err156 = {instancePath:instancePath+"/work/home/failed",schemaPath:"#/properties/work/anyOf/1/properties/home/properties/failed/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"};
 if(vErrors === null){
 vErrors = [err156];
 }
@@ -3101,7 +3111,7 @@ errors++;
 }
 else {
 if(data71 < 0 || isNaN(data71)){
-const err157 = {instancePath:instancePath+"/work/totals/items",schemaPath:"#/properties/work/anyOf/1/properties/totals/properties/items/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"};
+const err157 = {instancePath:instancePath+"/work/home/failed",schemaPath:"#/properties/work/anyOf/1/properties/home/properties/failed/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"};
 if(vErrors === null){
 vErrors = [err157];
 }
@@ -3113,17 +3123,19 @@ errors++;
 }
 }
 }
-var valid22 = _errs174 === errors;
+var valid21 = _errs175 === errors;
 }
 else {
-var valid22 = true;
+var valid21 = true;
 }
-if(valid22){
-if(data70.pending !== undefined && func0.call(data70, "pending")){
-let data72 = data70.pending;
-const _errs176 = errors;
-if(!(((typeof data72 == "number") && (!(data72 % 1) && !isNaN(data72))) && (isFinite(data72)))){
-const err158 = {instancePath:instancePath+"/work/totals/pending",schemaPath:"#/properties/work/anyOf/1/properties/totals/properties/pending/type",keyword:"type",params:{type: "integer"},message:"must be integer"};
+if(valid21){
+if(data65.pendingIn !== undefined && func0.call(data65, "pendingIn")){
+let data72 = data65.pendingIn;
+const _errs177 = errors;
+if(errors === _errs177){
+if(Array.isArray(data72)){
+if(data72.length > 256){
+const err158 = {instancePath:instancePath+"/work/home/pendingIn",schemaPath:"#/properties/work/anyOf/1/properties/home/properties/pendingIn/maxItems",keyword:"maxItems",params:{limit: 256},message:"must NOT have more than 256 items"};
 if(vErrors === null){
 vErrors = [err158];
 }
@@ -3132,10 +3144,14 @@ vErrors.push(err158);
 }
 errors++;
 }
-if(errors === _errs176){
-if((typeof data72 == "number") && (isFinite(data72))){
-if(data72 > 9007199254740991 || isNaN(data72)){
-const err159 = {instancePath:instancePath+"/work/totals/pending",schemaPath:"#/properties/work/anyOf/1/properties/totals/properties/pending/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"};
+else {
+var valid22 = true;
+const len6 = data72.length;
+for(let i6=0; i6<len6; i6++){
+let data73 = data72[i6];
+const _errs179 = errors;
+if(!(((typeof data73 == "number") && (!(data73 % 1) && !isNaN(data73))) && (isFinite(data73)))){
+const err159 = {instancePath:instancePath+"/work/home/pendingIn/" + i6,schemaPath:"#/properties/work/anyOf/1/properties/home/properties/pendingIn/items/type",keyword:"type",params:{type: "integer"},message:"must be integer"};
 if(vErrors === null){
 vErrors = [err159];
 }
@@ -3144,9 +3160,10 @@ vErrors.push(err159);
 }
 errors++;
 }
-else {
-if(data72 < 0 || isNaN(data72)){
-const err160 = {instancePath:instancePath+"/work/totals/pending",schemaPath:"#/properties/work/anyOf/1/properties/totals/properties/pending/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"};
+if(errors === _errs179){
+if((typeof data73 == "number") && (isFinite(data73))){
+if(data73 > 255 || isNaN(data73)){
+const err160 = {instancePath:instancePath+"/work/home/pendingIn/" + i6,schemaPath:"#/properties/work/anyOf/1/properties/home/properties/pendingIn/items/maximum",keyword:"maximum",params:{comparison: "<=", limit: 255},message:"must be <= 255"};
 if(vErrors === null){
 vErrors = [err160];
 }
@@ -3155,20 +3172,9 @@ vErrors.push(err160);
 }
 errors++;
 }
-}
-}
-}
-var valid22 = _errs176 === errors;
-}
 else {
-var valid22 = true;
-}
-if(valid22){
-if(data70.leased !== undefined && func0.call(data70, "leased")){
-let data73 = data70.leased;
-const _errs178 = errors;
-if(!(((typeof data73 == "number") && (!(data73 % 1) && !isNaN(data73))) && (isFinite(data73)))){
-const err161 = {instancePath:instancePath+"/work/totals/leased",schemaPath:"#/properties/work/anyOf/1/properties/totals/properties/leased/type",keyword:"type",params:{type: "integer"},message:"must be integer"};
+if(data73 < 0 || isNaN(data73)){
+const err161 = {instancePath:instancePath+"/work/home/pendingIn/" + i6,schemaPath:"#/properties/work/anyOf/1/properties/home/properties/pendingIn/items/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"};
 if(vErrors === null){
 vErrors = [err161];
 }
@@ -3177,10 +3183,18 @@ vErrors.push(err161);
 }
 errors++;
 }
-if(errors === _errs178){
-if((typeof data73 == "number") && (isFinite(data73))){
-if(data73 > 9007199254740991 || isNaN(data73)){
-const err162 = {instancePath:instancePath+"/work/totals/leased",schemaPath:"#/properties/work/anyOf/1/properties/totals/properties/leased/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"};
+}
+}
+}
+var valid22 = _errs179 === errors;
+if(!valid22){
+break;
+}
+}
+}
+}
+else {
+const err162 = {instancePath:instancePath+"/work/home/pendingIn",schemaPath:"#/properties/work/anyOf/1/properties/home/properties/pendingIn/type",keyword:"type",params:{type: "array"},message:"must be array"};
 if(vErrors === null){
 vErrors = [err162];
 }
@@ -3189,9 +3203,20 @@ vErrors.push(err162);
 }
 errors++;
 }
+}
+var valid21 = _errs177 === errors;
+}
 else {
-if(data73 < 0 || isNaN(data73)){
-const err163 = {instancePath:instancePath+"/work/totals/leased",schemaPath:"#/properties/work/anyOf/1/properties/totals/properties/leased/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"};
+var valid21 = true;
+}
+if(valid21){
+if(data65.failedIn !== undefined && func0.call(data65, "failedIn")){
+let data74 = data65.failedIn;
+const _errs181 = errors;
+if(errors === _errs181){
+if(Array.isArray(data74)){
+if(data74.length > 256){
+const err163 = {instancePath:instancePath+"/work/home/failedIn",schemaPath:"#/properties/work/anyOf/1/properties/home/properties/failedIn/maxItems",keyword:"maxItems",params:{limit: 256},message:"must NOT have more than 256 items"};
 if(vErrors === null){
 vErrors = [err163];
 }
@@ -3200,20 +3225,14 @@ vErrors.push(err163);
 }
 errors++;
 }
-}
-}
-}
-var valid22 = _errs178 === errors;
-}
 else {
-var valid22 = true;
-}
-if(valid22){
-if(data70.committing !== undefined && func0.call(data70, "committing")){
-let data74 = data70.committing;
-const _errs180 = errors;
-if(!(((typeof data74 == "number") && (!(data74 % 1) && !isNaN(data74))) && (isFinite(data74)))){
-const err164 = {instancePath:instancePath+"/work/totals/committing",schemaPath:"#/properties/work/anyOf/1/properties/totals/properties/committing/type",keyword:"type",params:{type: "integer"},message:"must be integer"};
+var valid23 = true;
+const len7 = data74.length;
+for(let i7=0; i7<len7; i7++){
+let data75 = data74[i7];
+const _errs183 = errors;
+if(!(((typeof data75 == "number") && (!(data75 % 1) && !isNaN(data75))) && (isFinite(data75)))){
+const err164 = {instancePath:instancePath+"/work/home/failedIn/" + i7,schemaPath:"#/properties/work/anyOf/1/properties/home/properties/failedIn/items/type",keyword:"type",params:{type: "integer"},message:"must be integer"};
 if(vErrors === null){
 vErrors = [err164];
 }
@@ -3222,10 +3241,10 @@ vErrors.push(err164);
 }
 errors++;
 }
-if(errors === _errs180){
-if((typeof data74 == "number") && (isFinite(data74))){
-if(data74 > 9007199254740991 || isNaN(data74)){
-const err165 = {instancePath:instancePath+"/work/totals/committing",schemaPath:"#/properties/work/anyOf/1/properties/totals/properties/committing/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"};
+if(errors === _errs183){
+if((typeof data75 == "number") && (isFinite(data75))){
+if(data75 > 255 || isNaN(data75)){
+const err165 = {instancePath:instancePath+"/work/home/failedIn/" + i7,schemaPath:"#/properties/work/anyOf/1/properties/home/properties/failedIn/items/maximum",keyword:"maximum",params:{comparison: "<=", limit: 255},message:"must be <= 255"};
 if(vErrors === null){
 vErrors = [err165];
 }
@@ -3235,8 +3254,8 @@ vErrors.push(err165);
 errors++;
 }
 else {
-if(data74 < 0 || isNaN(data74)){
-const err166 = {instancePath:instancePath+"/work/totals/committing",schemaPath:"#/properties/work/anyOf/1/properties/totals/properties/committing/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"};
+if(data75 < 0 || isNaN(data75)){
+const err166 = {instancePath:instancePath+"/work/home/failedIn/" + i7,schemaPath:"#/properties/work/anyOf/1/properties/home/properties/failedIn/items/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"};
 if(vErrors === null){
 vErrors = [err166];
 }
@@ -3248,17 +3267,15 @@ errors++;
 }
 }
 }
-var valid22 = _errs180 === errors;
+var valid23 = _errs183 === errors;
+if(!valid23){
+break;
+}
+}
+}
 }
 else {
-var valid22 = true;
-}
-if(valid22){
-if(data70.done !== undefined && func0.call(data70, "done")){
-let data75 = data70.done;
-const _errs182 = errors;
-if(!(((typeof data75 == "number") && (!(data75 % 1) && !isNaN(data75))) && (isFinite(data75)))){
-const err167 = {instancePath:instancePath+"/work/totals/done",schemaPath:"#/properties/work/anyOf/1/properties/totals/properties/done/type",keyword:"type",params:{type: "integer"},message:"must be integer"};
+const err167 = {instancePath:instancePath+"/work/home/failedIn",schemaPath:"#/properties/work/anyOf/1/properties/home/properties/failedIn/type",keyword:"type",params:{type: "array"},message:"must be array"};
 if(vErrors === null){
 vErrors = [err167];
 }
@@ -3267,10 +3284,24 @@ vErrors.push(err167);
 }
 errors++;
 }
-if(errors === _errs182){
-if((typeof data75 == "number") && (isFinite(data75))){
-if(data75 > 9007199254740991 || isNaN(data75)){
-const err168 = {instancePath:instancePath+"/work/totals/done",schemaPath:"#/properties/work/anyOf/1/properties/totals/properties/done/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"};
+}
+var valid21 = _errs181 === errors;
+}
+else {
+var valid21 = true;
+}
+}
+}
+}
+}
+}
+}
+}
+}
+}
+}
+else {
+const err168 = {instancePath:instancePath+"/work/home",schemaPath:"#/properties/work/anyOf/1/properties/home/type",keyword:"type",params:{type: "object"},message:"must be object"};
 if(vErrors === null){
 vErrors = [err168];
 }
@@ -3279,9 +3310,21 @@ vErrors.push(err168);
 }
 errors++;
 }
+}
+var valid13 = _errs162 === errors;
+}
 else {
-if(data75 < 0 || isNaN(data75)){
-const err169 = {instancePath:instancePath+"/work/totals/done",schemaPath:"#/properties/work/anyOf/1/properties/totals/properties/done/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"};
+var valid13 = true;
+}
+if(valid13){
+if(data31.totals !== undefined && func0.call(data31, "totals")){
+let data76 = data31.totals;
+const _errs185 = errors;
+if(errors === _errs185){
+if(data76 && typeof data76 == "object" && !Array.isArray(data76)){
+let missing11;
+if((((((((data76.items === undefined) || (!(func0.call(data76, "items")))) && (missing11 = "items")) || (((data76.pending === undefined) || (!(func0.call(data76, "pending")))) && (missing11 = "pending"))) || (((data76.leased === undefined) || (!(func0.call(data76, "leased")))) && (missing11 = "leased"))) || (((data76.committing === undefined) || (!(func0.call(data76, "committing")))) && (missing11 = "committing"))) || (((data76.done === undefined) || (!(func0.call(data76, "done")))) && (missing11 = "done"))) || (((data76.failed === undefined) || (!(func0.call(data76, "failed")))) && (missing11 = "failed"))){
+const err169 = {instancePath:instancePath+"/work/totals",schemaPath:"#/properties/work/anyOf/1/properties/totals/required",keyword:"required",params:{missingProperty: missing11},message:"must have required property '"+missing11+"'"};
 if(vErrors === null){
 vErrors = [err169];
 }
@@ -3290,20 +3333,11 @@ vErrors.push(err169);
 }
 errors++;
 }
-}
-}
-}
-var valid22 = _errs182 === errors;
-}
 else {
-var valid22 = true;
-}
-if(valid22){
-if(data70.failed !== undefined && func0.call(data70, "failed")){
-let data76 = data70.failed;
-const _errs184 = errors;
-if(!(((typeof data76 == "number") && (!(data76 % 1) && !isNaN(data76))) && (isFinite(data76)))){
-const err170 = {instancePath:instancePath+"/work/totals/failed",schemaPath:"#/properties/work/anyOf/1/properties/totals/properties/failed/type",keyword:"type",params:{type: "integer"},message:"must be integer"};
+const _errs187 = errors;
+for(const key11 of Object.keys(data76)){
+if(!((((((key11 === "items") || (key11 === "pending")) || (key11 === "leased")) || (key11 === "committing")) || (key11 === "done")) || (key11 === "failed"))){
+const err170 = {instancePath:instancePath+"/work/totals",schemaPath:"#/properties/work/anyOf/1/properties/totals/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key11},message:"must NOT have additional properties"};
 if(vErrors === null){
 vErrors = [err170];
 }
@@ -3311,11 +3345,15 @@ else {
 vErrors.push(err170);
 }
 errors++;
+break;
 }
-if(errors === _errs184){
-if((typeof data76 == "number") && (isFinite(data76))){
-if(data76 > 9007199254740991 || isNaN(data76)){
-const err171 = {instancePath:instancePath+"/work/totals/failed",schemaPath:"#/properties/work/anyOf/1/properties/totals/properties/failed/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"};
+}
+if(_errs187 === errors){
+if(data76.items !== undefined && func0.call(data76, "items")){
+let data77 = data76.items;
+const _errs188 = errors;
+if(!(((typeof data77 == "number") && (!(data77 % 1) && !isNaN(data77))) && (isFinite(data77)))){
+const err171 = {instancePath:instancePath+"/work/totals/items",schemaPath:"#/properties/work/anyOf/1/properties/totals/properties/items/type",keyword:"type",params:{type: "integer"},message:"must be integer"};
 if(vErrors === null){
 vErrors = [err171];
 }
@@ -3324,9 +3362,10 @@ vErrors.push(err171);
 }
 errors++;
 }
-else {
-if(data76 < 0 || isNaN(data76)){
-const err172 = {instancePath:instancePath+"/work/totals/failed",schemaPath:"#/properties/work/anyOf/1/properties/totals/properties/failed/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"};
+if(errors === _errs188){
+if((typeof data77 == "number") && (isFinite(data77))){
+if(data77 > 9007199254740991 || isNaN(data77)){
+const err172 = {instancePath:instancePath+"/work/totals/items",schemaPath:"#/properties/work/anyOf/1/properties/totals/properties/items/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"};
 if(vErrors === null){
 vErrors = [err172];
 }
@@ -3335,24 +3374,9 @@ vErrors.push(err172);
 }
 errors++;
 }
-}
-}
-}
-var valid22 = _errs184 === errors;
-}
 else {
-var valid22 = true;
-}
-}
-}
-}
-}
-}
-}
-}
-}
-else {
-const err173 = {instancePath:instancePath+"/work/totals",schemaPath:"#/properties/work/anyOf/1/properties/totals/type",keyword:"type",params:{type: "object"},message:"must be object"};
+if(data77 < 0 || isNaN(data77)){
+const err173 = {instancePath:instancePath+"/work/totals/items",schemaPath:"#/properties/work/anyOf/1/properties/totals/properties/items/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"};
 if(vErrors === null){
 vErrors = [err173];
 }
@@ -3362,20 +3386,19 @@ vErrors.push(err173);
 errors++;
 }
 }
-var valid13 = _errs171 === errors;
+}
+}
+var valid24 = _errs188 === errors;
 }
 else {
-var valid13 = true;
+var valid24 = true;
 }
-if(valid13){
-if(data31.all !== undefined && func0.call(data31, "all")){
-let data77 = data31.all;
-const _errs186 = errors;
-if(errors === _errs186){
-if(data77 && typeof data77 == "object" && !Array.isArray(data77)){
-let missing11;
-if((((((((((data77.imported === undefined) || (!(func0.call(data77, "imported")))) && (missing11 = "imported")) || (((data77.hungry === undefined) || (!(func0.call(data77, "hungry")))) && (missing11 = "hungry"))) || (((data77.taken === undefined) || (!(func0.call(data77, "taken")))) && (missing11 = "taken"))) || (((data77.pendingIn === undefined) || (!(func0.call(data77, "pendingIn")))) && (missing11 = "pendingIn"))) || (((data77.failedIn === undefined) || (!(func0.call(data77, "failedIn")))) && (missing11 = "failedIn"))) || (((data77.failing === undefined) || (!(func0.call(data77, "failing")))) && (missing11 = "failing"))) || (((data77.calling === undefined) || (!(func0.call(data77, "calling")))) && (missing11 = "calling"))) || (((data77.mailed === undefined) || (!(func0.call(data77, "mailed")))) && (missing11 = "mailed"))){
-const err174 = {instancePath:instancePath+"/work/all",schemaPath:"#/properties/work/anyOf/1/properties/all/required",keyword:"required",params:{missingProperty: missing11},message:"must have required property '"+missing11+"'"};
+if(valid24){
+if(data76.pending !== undefined && func0.call(data76, "pending")){
+let data78 = data76.pending;
+const _errs190 = errors;
+if(!(((typeof data78 == "number") && (!(data78 % 1) && !isNaN(data78))) && (isFinite(data78)))){
+const err174 = {instancePath:instancePath+"/work/totals/pending",schemaPath:"#/properties/work/anyOf/1/properties/totals/properties/pending/type",keyword:"type",params:{type: "integer"},message:"must be integer"};
 if(vErrors === null){
 vErrors = [err174];
 }
@@ -3384,11 +3407,10 @@ vErrors.push(err174);
 }
 errors++;
 }
-else {
-const _errs188 = errors;
-for(const key11 of Object.keys(data77)){
-if(!((((((((key11 === "imported") || (key11 === "hungry")) || (key11 === "taken")) || (key11 === "pendingIn")) || (key11 === "failedIn")) || (key11 === "failing")) || (key11 === "calling")) || (key11 === "mailed"))){
-const err175 = {instancePath:instancePath+"/work/all",schemaPath:"#/properties/work/anyOf/1/properties/all/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key11},message:"must NOT have additional properties"};
+if(errors === _errs190){
+if((typeof data78 == "number") && (isFinite(data78))){
+if(data78 > 9007199254740991 || isNaN(data78)){
+const err175 = {instancePath:instancePath+"/work/totals/pending",schemaPath:"#/properties/work/anyOf/1/properties/totals/properties/pending/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"};
 if(vErrors === null){
 vErrors = [err175];
 }
@@ -3396,14 +3418,10 @@ else {
 vErrors.push(err175);
 }
 errors++;
-break;
 }
-}
-if(_errs188 === errors){
-if(data77.imported !== undefined && func0.call(data77, "imported")){
-const _errs189 = errors;
-if(typeof data77.imported !== "boolean"){
-const err176 = {instancePath:instancePath+"/work/all/imported",schemaPath:"#/properties/work/anyOf/1/properties/all/properties/imported/type",keyword:"type",params:{type: "boolean"},message:"must be boolean"};
+else {
+if(data78 < 0 || isNaN(data78)){
+const err176 = {instancePath:instancePath+"/work/totals/pending",schemaPath:"#/properties/work/anyOf/1/properties/totals/properties/pending/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"};
 if(vErrors === null){
 vErrors = [err176];
 }
@@ -3412,17 +3430,20 @@ vErrors.push(err176);
 }
 errors++;
 }
-var valid23 = _errs189 === errors;
+}
+}
+}
+var valid24 = _errs190 === errors;
 }
 else {
-var valid23 = true;
+var valid24 = true;
 }
-if(valid23){
-if(data77.hungry !== undefined && func0.call(data77, "hungry")){
-let data79 = data77.hungry;
-const _errs191 = errors;
+if(valid24){
+if(data76.leased !== undefined && func0.call(data76, "leased")){
+let data79 = data76.leased;
+const _errs192 = errors;
 if(!(((typeof data79 == "number") && (!(data79 % 1) && !isNaN(data79))) && (isFinite(data79)))){
-const err177 = {instancePath:instancePath+"/work/all/hungry",schemaPath:"#/properties/work/anyOf/1/properties/all/properties/hungry/type",keyword:"type",params:{type: "integer"},message:"must be integer"};
+const err177 = {instancePath:instancePath+"/work/totals/leased",schemaPath:"#/properties/work/anyOf/1/properties/totals/properties/leased/type",keyword:"type",params:{type: "integer"},message:"must be integer"};
 if(vErrors === null){
 vErrors = [err177];
 }
@@ -3431,10 +3452,10 @@ vErrors.push(err177);
 }
 errors++;
 }
-if(errors === _errs191){
+if(errors === _errs192){
 if((typeof data79 == "number") && (isFinite(data79))){
 if(data79 > 9007199254740991 || isNaN(data79)){
-const err178 = {instancePath:instancePath+"/work/all/hungry",schemaPath:"#/properties/work/anyOf/1/properties/all/properties/hungry/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"};
+const err178 = {instancePath:instancePath+"/work/totals/leased",schemaPath:"#/properties/work/anyOf/1/properties/totals/properties/leased/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"};
 if(vErrors === null){
 vErrors = [err178];
 }
@@ -3445,7 +3466,7 @@ errors++;
 }
 else {
 if(data79 < 0 || isNaN(data79)){
-const err179 = {instancePath:instancePath+"/work/all/hungry",schemaPath:"#/properties/work/anyOf/1/properties/all/properties/hungry/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"};
+const err179 = {instancePath:instancePath+"/work/totals/leased",schemaPath:"#/properties/work/anyOf/1/properties/totals/properties/leased/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"};
 if(vErrors === null){
 vErrors = [err179];
 }
@@ -3457,17 +3478,17 @@ errors++;
 }
 }
 }
-var valid23 = _errs191 === errors;
+var valid24 = _errs192 === errors;
 }
 else {
-var valid23 = true;
+var valid24 = true;
 }
-if(valid23){
-if(data77.taken !== undefined && func0.call(data77, "taken")){
-let data80 = data77.taken;
-const _errs193 = errors;
+if(valid24){
+if(data76.committing !== undefined && func0.call(data76, "committing")){
+let data80 = data76.committing;
+const _errs194 = errors;
 if(!(((typeof data80 == "number") && (!(data80 % 1) && !isNaN(data80))) && (isFinite(data80)))){
-const err180 = {instancePath:instancePath+"/work/all/taken",schemaPath:"#/properties/work/anyOf/1/properties/all/properties/taken/type",keyword:"type",params:{type: "integer"},message:"must be integer"};
+const err180 = {instancePath:instancePath+"/work/totals/committing",schemaPath:"#/properties/work/anyOf/1/properties/totals/properties/committing/type",keyword:"type",params:{type: "integer"},message:"must be integer"};
 if(vErrors === null){
 vErrors = [err180];
 }
@@ -3476,10 +3497,10 @@ vErrors.push(err180);
 }
 errors++;
 }
-if(errors === _errs193){
+if(errors === _errs194){
 if((typeof data80 == "number") && (isFinite(data80))){
 if(data80 > 9007199254740991 || isNaN(data80)){
-const err181 = {instancePath:instancePath+"/work/all/taken",schemaPath:"#/properties/work/anyOf/1/properties/all/properties/taken/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"};
+const err181 = {instancePath:instancePath+"/work/totals/committing",schemaPath:"#/properties/work/anyOf/1/properties/totals/properties/committing/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"};
 if(vErrors === null){
 vErrors = [err181];
 }
@@ -3490,7 +3511,7 @@ errors++;
 }
 else {
 if(data80 < 0 || isNaN(data80)){
-const err182 = {instancePath:instancePath+"/work/all/taken",schemaPath:"#/properties/work/anyOf/1/properties/all/properties/taken/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"};
+const err182 = {instancePath:instancePath+"/work/totals/committing",schemaPath:"#/properties/work/anyOf/1/properties/totals/properties/committing/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"};
 if(vErrors === null){
 vErrors = [err182];
 }
@@ -3502,19 +3523,17 @@ errors++;
 }
 }
 }
-var valid23 = _errs193 === errors;
+var valid24 = _errs194 === errors;
 }
 else {
-var valid23 = true;
+var valid24 = true;
 }
-if(valid23){
-if(data77.pendingIn !== undefined && func0.call(data77, "pendingIn")){
-let data81 = data77.pendingIn;
-const _errs195 = errors;
-if(errors === _errs195){
-if(Array.isArray(data81)){
-if(data81.length > 256){
-const err183 = {instancePath:instancePath+"/work/all/pendingIn",schemaPath:"#/properties/work/anyOf/1/properties/all/properties/pendingIn/maxItems",keyword:"maxItems",params:{limit: 256},message:"must NOT have more than 256 items"};
+if(valid24){
+if(data76.done !== undefined && func0.call(data76, "done")){
+let data81 = data76.done;
+const _errs196 = errors;
+if(!(((typeof data81 == "number") && (!(data81 % 1) && !isNaN(data81))) && (isFinite(data81)))){
+const err183 = {instancePath:instancePath+"/work/totals/done",schemaPath:"#/properties/work/anyOf/1/properties/totals/properties/done/type",keyword:"type",params:{type: "integer"},message:"must be integer"};
 if(vErrors === null){
 vErrors = [err183];
 }
@@ -3523,14 +3542,10 @@ vErrors.push(err183);
 }
 errors++;
 }
-else {
-var valid24 = true;
-const len8 = data81.length;
-for(let i8=0; i8<len8; i8++){
-let data82 = data81[i8];
-const _errs197 = errors;
-if(!(((typeof data82 == "number") && (!(data82 % 1) && !isNaN(data82))) && (isFinite(data82)))){
-const err184 = {instancePath:instancePath+"/work/all/pendingIn/" + i8,schemaPath:"#/properties/work/anyOf/1/properties/all/properties/pendingIn/items/type",keyword:"type",params:{type: "integer"},message:"must be integer"};
+if(errors === _errs196){
+if((typeof data81 == "number") && (isFinite(data81))){
+if(data81 > 9007199254740991 || isNaN(data81)){
+const err184 = {instancePath:instancePath+"/work/totals/done",schemaPath:"#/properties/work/anyOf/1/properties/totals/properties/done/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"};
 if(vErrors === null){
 vErrors = [err184];
 }
@@ -3539,10 +3554,9 @@ vErrors.push(err184);
 }
 errors++;
 }
-if(errors === _errs197){
-if((typeof data82 == "number") && (isFinite(data82))){
-if(data82 > 255 || isNaN(data82)){
-const err185 = {instancePath:instancePath+"/work/all/pendingIn/" + i8,schemaPath:"#/properties/work/anyOf/1/properties/all/properties/pendingIn/items/maximum",keyword:"maximum",params:{comparison: "<=", limit: 255},message:"must be <= 255"};
+else {
+if(data81 < 0 || isNaN(data81)){
+const err185 = {instancePath:instancePath+"/work/totals/done",schemaPath:"#/properties/work/anyOf/1/properties/totals/properties/done/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"};
 if(vErrors === null){
 vErrors = [err185];
 }
@@ -3551,9 +3565,20 @@ vErrors.push(err185);
 }
 errors++;
 }
+}
+}
+}
+var valid24 = _errs196 === errors;
+}
 else {
-if(data82 < 0 || isNaN(data82)){
-const err186 = {instancePath:instancePath+"/work/all/pendingIn/" + i8,schemaPath:"#/properties/work/anyOf/1/properties/all/properties/pendingIn/items/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"};
+var valid24 = true;
+}
+if(valid24){
+if(data76.failed !== undefined && func0.call(data76, "failed")){
+let data82 = data76.failed;
+const _errs198 = errors;
+if(!(((typeof data82 == "number") && (!(data82 % 1) && !isNaN(data82))) && (isFinite(data82)))){
+const err186 = {instancePath:instancePath+"/work/totals/failed",schemaPath:"#/properties/work/anyOf/1/properties/totals/properties/failed/type",keyword:"type",params:{type: "integer"},message:"must be integer"};
 if(vErrors === null){
 vErrors = [err186];
 }
@@ -3562,18 +3587,10 @@ vErrors.push(err186);
 }
 errors++;
 }
-}
-}
-}
-var valid24 = _errs197 === errors;
-if(!valid24){
-break;
-}
-}
-}
-}
-else {
-const err187 = {instancePath:instancePath+"/work/all/pendingIn",schemaPath:"#/properties/work/anyOf/1/properties/all/properties/pendingIn/type",keyword:"type",params:{type: "array"},message:"must be array"};
+if(errors === _errs198){
+if((typeof data82 == "number") && (isFinite(data82))){
+if(data82 > 9007199254740991 || isNaN(data82)){
+const err187 = {instancePath:instancePath+"/work/totals/failed",schemaPath:"#/properties/work/anyOf/1/properties/totals/properties/failed/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"};
 if(vErrors === null){
 vErrors = [err187];
 }
@@ -3582,20 +3599,9 @@ vErrors.push(err187);
 }
 errors++;
 }
-}
-var valid23 = _errs195 === errors;
-}
 else {
-var valid23 = true;
-}
-if(valid23){
-if(data77.failedIn !== undefined && func0.call(data77, "failedIn")){
-let data83 = data77.failedIn;
-const _errs199 = errors;
-if(errors === _errs199){
-if(Array.isArray(data83)){
-if(data83.length > 256){
-const err188 = {instancePath:instancePath+"/work/all/failedIn",schemaPath:"#/properties/work/anyOf/1/properties/all/properties/failedIn/maxItems",keyword:"maxItems",params:{limit: 256},message:"must NOT have more than 256 items"};
+if(data82 < 0 || isNaN(data82)){
+const err188 = {instancePath:instancePath+"/work/totals/failed",schemaPath:"#/properties/work/anyOf/1/properties/totals/properties/failed/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"};
 if(vErrors === null){
 vErrors = [err188];
 }
@@ -3604,14 +3610,24 @@ vErrors.push(err188);
 }
 errors++;
 }
+}
+}
+}
+var valid24 = _errs198 === errors;
+}
 else {
-var valid25 = true;
-const len9 = data83.length;
-for(let i9=0; i9<len9; i9++){
-let data84 = data83[i9];
-const _errs201 = errors;
-if(!(((typeof data84 == "number") && (!(data84 % 1) && !isNaN(data84))) && (isFinite(data84)))){
-const err189 = {instancePath:instancePath+"/work/all/failedIn/" + i9,schemaPath:"#/properties/work/anyOf/1/properties/all/properties/failedIn/items/type",keyword:"type",params:{type: "integer"},message:"must be integer"};
+var valid24 = true;
+}
+}
+}
+}
+}
+}
+}
+}
+}
+else {
+const err189 = {instancePath:instancePath+"/work/totals",schemaPath:"#/properties/work/anyOf/1/properties/totals/type",keyword:"type",params:{type: "object"},message:"must be object"};
 if(vErrors === null){
 vErrors = [err189];
 }
@@ -3620,10 +3636,21 @@ vErrors.push(err189);
 }
 errors++;
 }
-if(errors === _errs201){
-if((typeof data84 == "number") && (isFinite(data84))){
-if(data84 > 255 || isNaN(data84)){
-const err190 = {instancePath:instancePath+"/work/all/failedIn/" + i9,schemaPath:"#/properties/work/anyOf/1/properties/all/properties/failedIn/items/maximum",keyword:"maximum",params:{comparison: "<=", limit: 255},message:"must be <= 255"};
+}
+var valid13 = _errs185 === errors;
+}
+else {
+var valid13 = true;
+}
+if(valid13){
+if(data31.all !== undefined && func0.call(data31, "all")){
+let data83 = data31.all;
+const _errs200 = errors;
+if(errors === _errs200){
+if(data83 && typeof data83 == "object" && !Array.isArray(data83)){
+let missing12;
+if((((((((((data83.imported === undefined) || (!(func0.call(data83, "imported")))) && (missing12 = "imported")) || (((data83.hungry === undefined) || (!(func0.call(data83, "hungry")))) && (missing12 = "hungry"))) || (((data83.taken === undefined) || (!(func0.call(data83, "taken")))) && (missing12 = "taken"))) || (((data83.pendingIn === undefined) || (!(func0.call(data83, "pendingIn")))) && (missing12 = "pendingIn"))) || (((data83.failedIn === undefined) || (!(func0.call(data83, "failedIn")))) && (missing12 = "failedIn"))) || (((data83.failing === undefined) || (!(func0.call(data83, "failing")))) && (missing12 = "failing"))) || (((data83.calling === undefined) || (!(func0.call(data83, "calling")))) && (missing12 = "calling"))) || (((data83.mailed === undefined) || (!(func0.call(data83, "mailed")))) && (missing12 = "mailed"))){
+const err190 = {instancePath:instancePath+"/work/all",schemaPath:"#/properties/work/anyOf/1/properties/all/required",keyword:"required",params:{missingProperty: missing12},message:"must have required property '"+missing12+"'"};
 if(vErrors === null){
 vErrors = [err190];
 }
@@ -3633,8 +3660,10 @@ vErrors.push(err190);
 errors++;
 }
 else {
-if(data84 < 0 || isNaN(data84)){
-const err191 = {instancePath:instancePath+"/work/all/failedIn/" + i9,schemaPath:"#/properties/work/anyOf/1/properties/all/properties/failedIn/items/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"};
+const _errs202 = errors;
+for(const key12 of Object.keys(data83)){
+if(!(func0.call(schema31.properties.work.anyOf[1].properties.all.properties, key12))){
+const err191 = {instancePath:instancePath+"/work/all",schemaPath:"#/properties/work/anyOf/1/properties/all/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key12},message:"must NOT have additional properties"};
 if(vErrors === null){
 vErrors = [err191];
 }
@@ -3642,19 +3671,14 @@ else {
 vErrors.push(err191);
 }
 errors++;
-}
-}
-}
-}
-var valid25 = _errs201 === errors;
-if(!valid25){
 break;
 }
 }
-}
-}
-else {
-const err192 = {instancePath:instancePath+"/work/all/failedIn",schemaPath:"#/properties/work/anyOf/1/properties/all/properties/failedIn/type",keyword:"type",params:{type: "array"},message:"must be array"};
+if(_errs202 === errors){
+if(data83.imported !== undefined && func0.call(data83, "imported")){
+const _errs203 = errors;
+if(typeof data83.imported !== "boolean"){
+const err192 = {instancePath:instancePath+"/work/all/imported",schemaPath:"#/properties/work/anyOf/1/properties/all/properties/imported/type",keyword:"type",params:{type: "boolean"},message:"must be boolean"};
 if(vErrors === null){
 vErrors = [err192];
 }
@@ -3663,20 +3687,21 @@ vErrors.push(err192);
 }
 errors++;
 }
-}
-var valid23 = _errs199 === errors;
+var valid25 = _errs203 === errors;
 }
 else {
-var valid23 = true;
+var valid25 = true;
 }
-if(valid23){
-if(data77.failing !== undefined && func0.call(data77, "failing")){
-let data85 = data77.failing;
-const _errs203 = errors;
-if(errors === _errs203){
-if(Array.isArray(data85)){
-if(data85.length > 64){
-const err193 = {instancePath:instancePath+"/work/all/failing",schemaPath:"#/properties/work/anyOf/1/properties/all/properties/failing/maxItems",keyword:"maxItems",params:{limit: 64},message:"must NOT have more than 64 items"};
+if(valid25){
+if(data83.listing !== undefined && func0.call(data83, "listing")){
+let data85 = data83.listing;
+const _errs205 = errors;
+const _errs206 = errors;
+if(errors === _errs206){
+if(data85 && typeof data85 == "object" && !Array.isArray(data85)){
+let missing13;
+if((((((data85.names === undefined) || (!(func0.call(data85, "names")))) && (missing13 = "names")) || (((data85.shares === undefined) || (!(func0.call(data85, "shares")))) && (missing13 = "shares"))) || (((data85.found === undefined) || (!(func0.call(data85, "found")))) && (missing13 = "found"))) || (((data85.added === undefined) || (!(func0.call(data85, "added")))) && (missing13 = "added"))){
+const err193 = {instancePath:instancePath+"/work/all/listing",schemaPath:"#/$defs/listing/required",keyword:"required",params:{missingProperty: missing13},message:"must have required property '"+missing13+"'"};
 if(vErrors === null){
 vErrors = [err193];
 }
@@ -3686,13 +3711,10 @@ vErrors.push(err193);
 errors++;
 }
 else {
-var valid26 = true;
-const len10 = data85.length;
-for(let i10=0; i10<len10; i10++){
-let data86 = data85[i10];
-const _errs205 = errors;
-if(!(((typeof data86 == "number") && (!(data86 % 1) && !isNaN(data86))) && (isFinite(data86)))){
-const err194 = {instancePath:instancePath+"/work/all/failing/" + i10,schemaPath:"#/properties/work/anyOf/1/properties/all/properties/failing/items/type",keyword:"type",params:{type: "integer"},message:"must be integer"};
+const _errs208 = errors;
+for(const key13 of Object.keys(data85)){
+if(!((((key13 === "names") || (key13 === "shares")) || (key13 === "found")) || (key13 === "added"))){
+const err194 = {instancePath:instancePath+"/work/all/listing",schemaPath:"#/$defs/listing/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key13},message:"must NOT have additional properties"};
 if(vErrors === null){
 vErrors = [err194];
 }
@@ -3700,11 +3722,17 @@ else {
 vErrors.push(err194);
 }
 errors++;
+break;
 }
-if(errors === _errs205){
-if((typeof data86 == "number") && (isFinite(data86))){
-if(data86 > 65535 || isNaN(data86)){
-const err195 = {instancePath:instancePath+"/work/all/failing/" + i10,schemaPath:"#/properties/work/anyOf/1/properties/all/properties/failing/items/maximum",keyword:"maximum",params:{comparison: "<=", limit: 65535},message:"must be <= 65535"};
+}
+if(_errs208 === errors){
+if(data85.names !== undefined && func0.call(data85, "names")){
+let data86 = data85.names;
+const _errs209 = errors;
+if(errors === _errs209){
+if(typeof data86 === "string"){
+if(!pattern6.test(data86)){
+const err195 = {instancePath:instancePath+"/work/all/listing/names",schemaPath:"#/$defs/listing/properties/names/pattern",keyword:"pattern",params:{pattern: "^[0-9a-f]{32}$"},message:"must match pattern \""+"^[0-9a-f]{32}$"+"\""};
 if(vErrors === null){
 vErrors = [err195];
 }
@@ -3713,9 +3741,9 @@ vErrors.push(err195);
 }
 errors++;
 }
+}
 else {
-if(data86 < 0 || isNaN(data86)){
-const err196 = {instancePath:instancePath+"/work/all/failing/" + i10,schemaPath:"#/properties/work/anyOf/1/properties/all/properties/failing/items/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"};
+const err196 = {instancePath:instancePath+"/work/all/listing/names",schemaPath:"#/$defs/listing/properties/names/type",keyword:"type",params:{type: "string"},message:"must be string"};
 if(vErrors === null){
 vErrors = [err196];
 }
@@ -3725,17 +3753,17 @@ vErrors.push(err196);
 errors++;
 }
 }
-}
-}
-var valid26 = _errs205 === errors;
-if(!valid26){
-break;
-}
-}
-}
+var valid27 = _errs209 === errors;
 }
 else {
-const err197 = {instancePath:instancePath+"/work/all/failing",schemaPath:"#/properties/work/anyOf/1/properties/all/properties/failing/type",keyword:"type",params:{type: "array"},message:"must be array"};
+var valid27 = true;
+}
+if(valid27){
+if(data85.shares !== undefined && func0.call(data85, "shares")){
+let data87 = data85.shares;
+const _errs211 = errors;
+if(!(((typeof data87 == "number") && (!(data87 % 1) && !isNaN(data87))) && (isFinite(data87)))){
+const err197 = {instancePath:instancePath+"/work/all/listing/shares",schemaPath:"#/$defs/listing/properties/shares/type",keyword:"type",params:{type: "integer"},message:"must be integer"};
 if(vErrors === null){
 vErrors = [err197];
 }
@@ -3744,20 +3772,10 @@ vErrors.push(err197);
 }
 errors++;
 }
-}
-var valid23 = _errs203 === errors;
-}
-else {
-var valid23 = true;
-}
-if(valid23){
-if(data77.calling !== undefined && func0.call(data77, "calling")){
-let data87 = data77.calling;
-const _errs207 = errors;
-if(errors === _errs207){
-if(Array.isArray(data87)){
-if(data87.length > 64){
-const err198 = {instancePath:instancePath+"/work/all/calling",schemaPath:"#/properties/work/anyOf/1/properties/all/properties/calling/maxItems",keyword:"maxItems",params:{limit: 64},message:"must NOT have more than 64 items"};
+if(errors === _errs211){
+if((typeof data87 == "number") && (isFinite(data87))){
+if(data87 > 1024 || isNaN(data87)){
+const err198 = {instancePath:instancePath+"/work/all/listing/shares",schemaPath:"#/$defs/listing/properties/shares/maximum",keyword:"maximum",params:{comparison: "<=", limit: 1024},message:"must be <= 1024"};
 if(vErrors === null){
 vErrors = [err198];
 }
@@ -3767,13 +3785,8 @@ vErrors.push(err198);
 errors++;
 }
 else {
-var valid27 = true;
-const len11 = data87.length;
-for(let i11=0; i11<len11; i11++){
-let data88 = data87[i11];
-const _errs209 = errors;
-if(!(((typeof data88 == "number") && (!(data88 % 1) && !isNaN(data88))) && (isFinite(data88)))){
-const err199 = {instancePath:instancePath+"/work/all/calling/" + i11,schemaPath:"#/properties/work/anyOf/1/properties/all/properties/calling/items/type",keyword:"type",params:{type: "integer"},message:"must be integer"};
+if(data87 < 1 || isNaN(data87)){
+const err199 = {instancePath:instancePath+"/work/all/listing/shares",schemaPath:"#/$defs/listing/properties/shares/minimum",keyword:"minimum",params:{comparison: ">=", limit: 1},message:"must be >= 1"};
 if(vErrors === null){
 vErrors = [err199];
 }
@@ -3782,10 +3795,20 @@ vErrors.push(err199);
 }
 errors++;
 }
-if(errors === _errs209){
-if((typeof data88 == "number") && (isFinite(data88))){
-if(data88 > 65535 || isNaN(data88)){
-const err200 = {instancePath:instancePath+"/work/all/calling/" + i11,schemaPath:"#/properties/work/anyOf/1/properties/all/properties/calling/items/maximum",keyword:"maximum",params:{comparison: "<=", limit: 65535},message:"must be <= 65535"};
+}
+}
+}
+var valid27 = _errs211 === errors;
+}
+else {
+var valid27 = true;
+}
+if(valid27){
+if(data85.found !== undefined && func0.call(data85, "found")){
+let data88 = data85.found;
+const _errs213 = errors;
+if(!(((typeof data88 == "number") && (!(data88 % 1) && !isNaN(data88))) && (isFinite(data88)))){
+const err200 = {instancePath:instancePath+"/work/all/listing/found",schemaPath:"#/$defs/listing/properties/found/type",keyword:"type",params:{type: "integer"},message:"must be integer"};
 if(vErrors === null){
 vErrors = [err200];
 }
@@ -3794,9 +3817,10 @@ vErrors.push(err200);
 }
 errors++;
 }
-else {
-if(data88 < 0 || isNaN(data88)){
-const err201 = {instancePath:instancePath+"/work/all/calling/" + i11,schemaPath:"#/properties/work/anyOf/1/properties/all/properties/calling/items/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"};
+if(errors === _errs213){
+if((typeof data88 == "number") && (isFinite(data88))){
+if(data88 > 9007199254740991 || isNaN(data88)){
+const err201 = {instancePath:instancePath+"/work/all/listing/found",schemaPath:"#/$defs/listing/properties/found/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"};
 if(vErrors === null){
 vErrors = [err201];
 }
@@ -3805,18 +3829,9 @@ vErrors.push(err201);
 }
 errors++;
 }
-}
-}
-}
-var valid27 = _errs209 === errors;
-if(!valid27){
-break;
-}
-}
-}
-}
 else {
-const err202 = {instancePath:instancePath+"/work/all/calling",schemaPath:"#/properties/work/anyOf/1/properties/all/properties/calling/type",keyword:"type",params:{type: "array"},message:"must be array"};
+if(data88 < 0 || isNaN(data88)){
+const err202 = {instancePath:instancePath+"/work/all/listing/found",schemaPath:"#/$defs/listing/properties/found/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"};
 if(vErrors === null){
 vErrors = [err202];
 }
@@ -3826,16 +3841,19 @@ vErrors.push(err202);
 errors++;
 }
 }
-var valid23 = _errs207 === errors;
+}
+}
+var valid27 = _errs213 === errors;
 }
 else {
-var valid23 = true;
+var valid27 = true;
 }
-if(valid23){
-if(data77.mailed !== undefined && func0.call(data77, "mailed")){
-const _errs211 = errors;
-if(typeof data77.mailed !== "boolean"){
-const err203 = {instancePath:instancePath+"/work/all/mailed",schemaPath:"#/properties/work/anyOf/1/properties/all/properties/mailed/type",keyword:"type",params:{type: "boolean"},message:"must be boolean"};
+if(valid27){
+if(data85.added !== undefined && func0.call(data85, "added")){
+let data89 = data85.added;
+const _errs215 = errors;
+if(!(((typeof data89 == "number") && (!(data89 % 1) && !isNaN(data89))) && (isFinite(data89)))){
+const err203 = {instancePath:instancePath+"/work/all/listing/added",schemaPath:"#/$defs/listing/properties/added/type",keyword:"type",params:{type: "integer"},message:"must be integer"};
 if(vErrors === null){
 vErrors = [err203];
 }
@@ -3844,23 +3862,10 @@ vErrors.push(err203);
 }
 errors++;
 }
-var valid23 = _errs211 === errors;
-}
-else {
-var valid23 = true;
-}
-}
-}
-}
-}
-}
-}
-}
-}
-}
-}
-else {
-const err204 = {instancePath:instancePath+"/work/all",schemaPath:"#/properties/work/anyOf/1/properties/all/type",keyword:"type",params:{type: "object"},message:"must be object"};
+if(errors === _errs215){
+if((typeof data89 == "number") && (isFinite(data89))){
+if(data89 > 9007199254740991 || isNaN(data89)){
+const err204 = {instancePath:instancePath+"/work/all/listing/added",schemaPath:"#/$defs/listing/properties/added/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"};
 if(vErrors === null){
 vErrors = [err204];
 }
@@ -3869,8 +3874,502 @@ vErrors.push(err204);
 }
 errors++;
 }
+else {
+if(data89 < 0 || isNaN(data89)){
+const err205 = {instancePath:instancePath+"/work/all/listing/added",schemaPath:"#/$defs/listing/properties/added/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"};
+if(vErrors === null){
+vErrors = [err205];
 }
-var valid13 = _errs186 === errors;
+else {
+vErrors.push(err205);
+}
+errors++;
+}
+}
+}
+}
+var valid27 = _errs215 === errors;
+}
+else {
+var valid27 = true;
+}
+}
+}
+}
+}
+}
+}
+else {
+const err206 = {instancePath:instancePath+"/work/all/listing",schemaPath:"#/$defs/listing/type",keyword:"type",params:{type: "object"},message:"must be object"};
+if(vErrors === null){
+vErrors = [err206];
+}
+else {
+vErrors.push(err206);
+}
+errors++;
+}
+}
+var valid25 = _errs205 === errors;
+}
+else {
+var valid25 = true;
+}
+if(valid25){
+if(data83.hungry !== undefined && func0.call(data83, "hungry")){
+let data90 = data83.hungry;
+const _errs217 = errors;
+if(!(((typeof data90 == "number") && (!(data90 % 1) && !isNaN(data90))) && (isFinite(data90)))){
+const err207 = {instancePath:instancePath+"/work/all/hungry",schemaPath:"#/properties/work/anyOf/1/properties/all/properties/hungry/type",keyword:"type",params:{type: "integer"},message:"must be integer"};
+if(vErrors === null){
+vErrors = [err207];
+}
+else {
+vErrors.push(err207);
+}
+errors++;
+}
+if(errors === _errs217){
+if((typeof data90 == "number") && (isFinite(data90))){
+if(data90 > 9007199254740991 || isNaN(data90)){
+const err208 = {instancePath:instancePath+"/work/all/hungry",schemaPath:"#/properties/work/anyOf/1/properties/all/properties/hungry/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"};
+if(vErrors === null){
+vErrors = [err208];
+}
+else {
+vErrors.push(err208);
+}
+errors++;
+}
+else {
+if(data90 < 0 || isNaN(data90)){
+const err209 = {instancePath:instancePath+"/work/all/hungry",schemaPath:"#/properties/work/anyOf/1/properties/all/properties/hungry/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"};
+if(vErrors === null){
+vErrors = [err209];
+}
+else {
+vErrors.push(err209);
+}
+errors++;
+}
+}
+}
+}
+var valid25 = _errs217 === errors;
+}
+else {
+var valid25 = true;
+}
+if(valid25){
+if(data83.taken !== undefined && func0.call(data83, "taken")){
+let data91 = data83.taken;
+const _errs219 = errors;
+if(!(((typeof data91 == "number") && (!(data91 % 1) && !isNaN(data91))) && (isFinite(data91)))){
+const err210 = {instancePath:instancePath+"/work/all/taken",schemaPath:"#/properties/work/anyOf/1/properties/all/properties/taken/type",keyword:"type",params:{type: "integer"},message:"must be integer"};
+if(vErrors === null){
+vErrors = [err210];
+}
+else {
+vErrors.push(err210);
+}
+errors++;
+}
+if(errors === _errs219){
+if((typeof data91 == "number") && (isFinite(data91))){
+if(data91 > 9007199254740991 || isNaN(data91)){
+const err211 = {instancePath:instancePath+"/work/all/taken",schemaPath:"#/properties/work/anyOf/1/properties/all/properties/taken/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"};
+if(vErrors === null){
+vErrors = [err211];
+}
+else {
+vErrors.push(err211);
+}
+errors++;
+}
+else {
+if(data91 < 0 || isNaN(data91)){
+const err212 = {instancePath:instancePath+"/work/all/taken",schemaPath:"#/properties/work/anyOf/1/properties/all/properties/taken/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"};
+if(vErrors === null){
+vErrors = [err212];
+}
+else {
+vErrors.push(err212);
+}
+errors++;
+}
+}
+}
+}
+var valid25 = _errs219 === errors;
+}
+else {
+var valid25 = true;
+}
+if(valid25){
+if(data83.pendingIn !== undefined && func0.call(data83, "pendingIn")){
+let data92 = data83.pendingIn;
+const _errs221 = errors;
+if(errors === _errs221){
+if(Array.isArray(data92)){
+if(data92.length > 256){
+const err213 = {instancePath:instancePath+"/work/all/pendingIn",schemaPath:"#/properties/work/anyOf/1/properties/all/properties/pendingIn/maxItems",keyword:"maxItems",params:{limit: 256},message:"must NOT have more than 256 items"};
+if(vErrors === null){
+vErrors = [err213];
+}
+else {
+vErrors.push(err213);
+}
+errors++;
+}
+else {
+var valid28 = true;
+const len8 = data92.length;
+for(let i8=0; i8<len8; i8++){
+let data93 = data92[i8];
+const _errs223 = errors;
+if(!(((typeof data93 == "number") && (!(data93 % 1) && !isNaN(data93))) && (isFinite(data93)))){
+const err214 = {instancePath:instancePath+"/work/all/pendingIn/" + i8,schemaPath:"#/properties/work/anyOf/1/properties/all/properties/pendingIn/items/type",keyword:"type",params:{type: "integer"},message:"must be integer"};
+if(vErrors === null){
+vErrors = [err214];
+}
+else {
+vErrors.push(err214);
+}
+errors++;
+}
+if(errors === _errs223){
+if((typeof data93 == "number") && (isFinite(data93))){
+if(data93 > 255 || isNaN(data93)){
+const err215 = {instancePath:instancePath+"/work/all/pendingIn/" + i8,schemaPath:"#/properties/work/anyOf/1/properties/all/properties/pendingIn/items/maximum",keyword:"maximum",params:{comparison: "<=", limit: 255},message:"must be <= 255"};
+if(vErrors === null){
+vErrors = [err215];
+}
+else {
+vErrors.push(err215);
+}
+errors++;
+}
+else {
+if(data93 < 0 || isNaN(data93)){
+const err216 = {instancePath:instancePath+"/work/all/pendingIn/" + i8,schemaPath:"#/properties/work/anyOf/1/properties/all/properties/pendingIn/items/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"};
+if(vErrors === null){
+vErrors = [err216];
+}
+else {
+vErrors.push(err216);
+}
+errors++;
+}
+}
+}
+}
+var valid28 = _errs223 === errors;
+if(!valid28){
+break;
+}
+}
+}
+}
+else {
+const err217 = {instancePath:instancePath+"/work/all/pendingIn",schemaPath:"#/properties/work/anyOf/1/properties/all/properties/pendingIn/type",keyword:"type",params:{type: "array"},message:"must be array"};
+if(vErrors === null){
+vErrors = [err217];
+}
+else {
+vErrors.push(err217);
+}
+errors++;
+}
+}
+var valid25 = _errs221 === errors;
+}
+else {
+var valid25 = true;
+}
+if(valid25){
+if(data83.failedIn !== undefined && func0.call(data83, "failedIn")){
+let data94 = data83.failedIn;
+const _errs225 = errors;
+if(errors === _errs225){
+if(Array.isArray(data94)){
+if(data94.length > 256){
+const err218 = {instancePath:instancePath+"/work/all/failedIn",schemaPath:"#/properties/work/anyOf/1/properties/all/properties/failedIn/maxItems",keyword:"maxItems",params:{limit: 256},message:"must NOT have more than 256 items"};
+if(vErrors === null){
+vErrors = [err218];
+}
+else {
+vErrors.push(err218);
+}
+errors++;
+}
+else {
+var valid29 = true;
+const len9 = data94.length;
+for(let i9=0; i9<len9; i9++){
+let data95 = data94[i9];
+const _errs227 = errors;
+if(!(((typeof data95 == "number") && (!(data95 % 1) && !isNaN(data95))) && (isFinite(data95)))){
+const err219 = {instancePath:instancePath+"/work/all/failedIn/" + i9,schemaPath:"#/properties/work/anyOf/1/properties/all/properties/failedIn/items/type",keyword:"type",params:{type: "integer"},message:"must be integer"};
+if(vErrors === null){
+vErrors = [err219];
+}
+else {
+vErrors.push(err219);
+}
+errors++;
+}
+if(errors === _errs227){
+if((typeof data95 == "number") && (isFinite(data95))){
+if(data95 > 255 || isNaN(data95)){
+const err220 = {instancePath:instancePath+"/work/all/failedIn/" + i9,schemaPath:"#/properties/work/anyOf/1/properties/all/properties/failedIn/items/maximum",keyword:"maximum",params:{comparison: "<=", limit: 255},message:"must be <= 255"};
+if(vErrors === null){
+vErrors = [err220];
+}
+else {
+vErrors.push(err220);
+}
+errors++;
+}
+else {
+if(data95 < 0 || isNaN(data95)){
+const err221 = {instancePath:instancePath+"/work/all/failedIn/" + i9,schemaPath:"#/properties/work/anyOf/1/properties/all/properties/failedIn/items/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"};
+if(vErrors === null){
+vErrors = [err221];
+}
+else {
+vErrors.push(err221);
+}
+errors++;
+}
+}
+}
+}
+var valid29 = _errs227 === errors;
+if(!valid29){
+break;
+}
+}
+}
+}
+else {
+const err222 = {instancePath:instancePath+"/work/all/failedIn",schemaPath:"#/properties/work/anyOf/1/properties/all/properties/failedIn/type",keyword:"type",params:{type: "array"},message:"must be array"};
+if(vErrors === null){
+vErrors = [err222];
+}
+else {
+vErrors.push(err222);
+}
+errors++;
+}
+}
+var valid25 = _errs225 === errors;
+}
+else {
+var valid25 = true;
+}
+if(valid25){
+if(data83.failing !== undefined && func0.call(data83, "failing")){
+let data96 = data83.failing;
+const _errs229 = errors;
+if(errors === _errs229){
+if(Array.isArray(data96)){
+if(data96.length > 64){
+const err223 = {instancePath:instancePath+"/work/all/failing",schemaPath:"#/properties/work/anyOf/1/properties/all/properties/failing/maxItems",keyword:"maxItems",params:{limit: 64},message:"must NOT have more than 64 items"};
+if(vErrors === null){
+vErrors = [err223];
+}
+else {
+vErrors.push(err223);
+}
+errors++;
+}
+else {
+var valid30 = true;
+const len10 = data96.length;
+for(let i10=0; i10<len10; i10++){
+let data97 = data96[i10];
+const _errs231 = errors;
+if(!(((typeof data97 == "number") && (!(data97 % 1) && !isNaN(data97))) && (isFinite(data97)))){
+const err224 = {instancePath:instancePath+"/work/all/failing/" + i10,schemaPath:"#/properties/work/anyOf/1/properties/all/properties/failing/items/type",keyword:"type",params:{type: "integer"},message:"must be integer"};
+if(vErrors === null){
+vErrors = [err224];
+}
+else {
+vErrors.push(err224);
+}
+errors++;
+}
+if(errors === _errs231){
+if((typeof data97 == "number") && (isFinite(data97))){
+if(data97 > 65535 || isNaN(data97)){
+const err225 = {instancePath:instancePath+"/work/all/failing/" + i10,schemaPath:"#/properties/work/anyOf/1/properties/all/properties/failing/items/maximum",keyword:"maximum",params:{comparison: "<=", limit: 65535},message:"must be <= 65535"};
+if(vErrors === null){
+vErrors = [err225];
+}
+else {
+vErrors.push(err225);
+}
+errors++;
+}
+else {
+if(data97 < 0 || isNaN(data97)){
+const err226 = {instancePath:instancePath+"/work/all/failing/" + i10,schemaPath:"#/properties/work/anyOf/1/properties/all/properties/failing/items/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"};
+if(vErrors === null){
+vErrors = [err226];
+}
+else {
+vErrors.push(err226);
+}
+errors++;
+}
+}
+}
+}
+var valid30 = _errs231 === errors;
+if(!valid30){
+break;
+}
+}
+}
+}
+else {
+const err227 = {instancePath:instancePath+"/work/all/failing",schemaPath:"#/properties/work/anyOf/1/properties/all/properties/failing/type",keyword:"type",params:{type: "array"},message:"must be array"};
+if(vErrors === null){
+vErrors = [err227];
+}
+else {
+vErrors.push(err227);
+}
+errors++;
+}
+}
+var valid25 = _errs229 === errors;
+}
+else {
+var valid25 = true;
+}
+if(valid25){
+if(data83.calling !== undefined && func0.call(data83, "calling")){
+let data98 = data83.calling;
+const _errs233 = errors;
+if(errors === _errs233){
+if(Array.isArray(data98)){
+if(data98.length > 64){
+const err228 = {instancePath:instancePath+"/work/all/calling",schemaPath:"#/properties/work/anyOf/1/properties/all/properties/calling/maxItems",keyword:"maxItems",params:{limit: 64},message:"must NOT have more than 64 items"};
+if(vErrors === null){
+vErrors = [err228];
+}
+else {
+vErrors.push(err228);
+}
+errors++;
+}
+else {
+var valid31 = true;
+const len11 = data98.length;
+for(let i11=0; i11<len11; i11++){
+let data99 = data98[i11];
+const _errs235 = errors;
+if(!(((typeof data99 == "number") && (!(data99 % 1) && !isNaN(data99))) && (isFinite(data99)))){
+const err229 = {instancePath:instancePath+"/work/all/calling/" + i11,schemaPath:"#/properties/work/anyOf/1/properties/all/properties/calling/items/type",keyword:"type",params:{type: "integer"},message:"must be integer"};
+if(vErrors === null){
+vErrors = [err229];
+}
+else {
+vErrors.push(err229);
+}
+errors++;
+}
+if(errors === _errs235){
+if((typeof data99 == "number") && (isFinite(data99))){
+if(data99 > 65535 || isNaN(data99)){
+const err230 = {instancePath:instancePath+"/work/all/calling/" + i11,schemaPath:"#/properties/work/anyOf/1/properties/all/properties/calling/items/maximum",keyword:"maximum",params:{comparison: "<=", limit: 65535},message:"must be <= 65535"};
+if(vErrors === null){
+vErrors = [err230];
+}
+else {
+vErrors.push(err230);
+}
+errors++;
+}
+else {
+if(data99 < 0 || isNaN(data99)){
+const err231 = {instancePath:instancePath+"/work/all/calling/" + i11,schemaPath:"#/properties/work/anyOf/1/properties/all/properties/calling/items/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"};
+if(vErrors === null){
+vErrors = [err231];
+}
+else {
+vErrors.push(err231);
+}
+errors++;
+}
+}
+}
+}
+var valid31 = _errs235 === errors;
+if(!valid31){
+break;
+}
+}
+}
+}
+else {
+const err232 = {instancePath:instancePath+"/work/all/calling",schemaPath:"#/properties/work/anyOf/1/properties/all/properties/calling/type",keyword:"type",params:{type: "array"},message:"must be array"};
+if(vErrors === null){
+vErrors = [err232];
+}
+else {
+vErrors.push(err232);
+}
+errors++;
+}
+}
+var valid25 = _errs233 === errors;
+}
+else {
+var valid25 = true;
+}
+if(valid25){
+if(data83.mailed !== undefined && func0.call(data83, "mailed")){
+const _errs237 = errors;
+if(typeof data83.mailed !== "boolean"){
+const err233 = {instancePath:instancePath+"/work/all/mailed",schemaPath:"#/properties/work/anyOf/1/properties/all/properties/mailed/type",keyword:"type",params:{type: "boolean"},message:"must be boolean"};
+if(vErrors === null){
+vErrors = [err233];
+}
+else {
+vErrors.push(err233);
+}
+errors++;
+}
+var valid25 = _errs237 === errors;
+}
+else {
+var valid25 = true;
+}
+}
+}
+}
+}
+}
+}
+}
+}
+}
+}
+}
+else {
+const err234 = {instancePath:instancePath+"/work/all",schemaPath:"#/properties/work/anyOf/1/properties/all/type",keyword:"type",params:{type: "object"},message:"must be object"};
+if(vErrors === null){
+vErrors = [err234];
+}
+else {
+vErrors.push(err234);
+}
+errors++;
+}
+}
+var valid13 = _errs200 === errors;
 }
 else {
 var valid13 = true;
@@ -3892,13 +4391,15 @@ var valid13 = true;
 }
 }
 }
-else {
-const err205 = {instancePath:instancePath+"/work",schemaPath:"#/properties/work/anyOf/1/type",keyword:"type",params:{type: "object"},message:"must be object"};
-if(vErrors === null){
-vErrors = [err205];
+}
 }
 else {
-vErrors.push(err205);
+const err235 = {instancePath:instancePath+"/work",schemaPath:"#/properties/work/anyOf/1/type",keyword:"type",params:{type: "object"},message:"must be object"};
+if(vErrors === null){
+vErrors = [err235];
+}
+else {
+vErrors.push(err235);
 }
 errors++;
 }
@@ -3906,12 +4407,12 @@ errors++;
 var _valid3 = _errs88 === errors;
 valid12 = valid12 || _valid3;
 if(!valid12){
-const err206 = {instancePath:instancePath+"/work",schemaPath:"#/properties/work/anyOf",keyword:"anyOf",params:{},message:"must match a schema in anyOf"};
+const err236 = {instancePath:instancePath+"/work",schemaPath:"#/properties/work/anyOf",keyword:"anyOf",params:{},message:"must match a schema in anyOf"};
 if(vErrors === null){
-vErrors = [err206];
+vErrors = [err236];
 }
 else {
-vErrors.push(err206);
+vErrors.push(err236);
 }
 errors++;
 validate20.errors = vErrors;
@@ -3935,395 +4436,138 @@ var valid0 = true;
 }
 if(valid0){
 if(data.probe !== undefined && func0.call(data, "probe")){
-let data90 = data.probe;
-const _errs213 = errors;
-const _errs214 = errors;
-let valid28 = false;
-const _errs215 = errors;
-if(data90 !== null){
-const err207 = {instancePath:instancePath+"/probe",schemaPath:"#/properties/probe/anyOf/0/type",keyword:"type",params:{type: "null"},message:"must be null"};
-if(vErrors === null){
-vErrors = [err207];
-}
-else {
-vErrors.push(err207);
-}
-errors++;
-}
-var _valid4 = _errs215 === errors;
-valid28 = valid28 || _valid4;
-const _errs217 = errors;
-if(errors === _errs217){
-if(data90 && typeof data90 == "object" && !Array.isArray(data90)){
-let missing12;
-if((((data90.token === undefined) || (!(func0.call(data90, "token")))) && (missing12 = "token")) || (((data90.verdict === undefined) || (!(func0.call(data90, "verdict")))) && (missing12 = "verdict"))){
-const err208 = {instancePath:instancePath+"/probe",schemaPath:"#/properties/probe/anyOf/1/required",keyword:"required",params:{missingProperty: missing12},message:"must have required property '"+missing12+"'"};
-if(vErrors === null){
-vErrors = [err208];
-}
-else {
-vErrors.push(err208);
-}
-errors++;
-}
-else {
-const _errs219 = errors;
-for(const key12 of Object.keys(data90)){
-if(!((key12 === "token") || (key12 === "verdict"))){
-const err209 = {instancePath:instancePath+"/probe",schemaPath:"#/properties/probe/anyOf/1/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key12},message:"must NOT have additional properties"};
-if(vErrors === null){
-vErrors = [err209];
-}
-else {
-vErrors.push(err209);
-}
-errors++;
-break;
-}
-}
-if(_errs219 === errors){
-if(data90.token !== undefined && func0.call(data90, "token")){
-let data91 = data90.token;
-const _errs220 = errors;
-if(errors === _errs220){
-if(typeof data91 === "string"){
-if(!pattern7.test(data91)){
-const err210 = {instancePath:instancePath+"/probe/token",schemaPath:"#/properties/probe/anyOf/1/properties/token/pattern",keyword:"pattern",params:{pattern: "^[0-9a-f]{64}$"},message:"must match pattern \""+"^[0-9a-f]{64}$"+"\""};
-if(vErrors === null){
-vErrors = [err210];
-}
-else {
-vErrors.push(err210);
-}
-errors++;
-}
-}
-else {
-const err211 = {instancePath:instancePath+"/probe/token",schemaPath:"#/properties/probe/anyOf/1/properties/token/type",keyword:"type",params:{type: "string"},message:"must be string"};
-if(vErrors === null){
-vErrors = [err211];
-}
-else {
-vErrors.push(err211);
-}
-errors++;
-}
-}
-var valid29 = _errs220 === errors;
-}
-else {
-var valid29 = true;
-}
-if(valid29){
-if(data90.verdict !== undefined && func0.call(data90, "verdict")){
-let data92 = data90.verdict;
-const _errs222 = errors;
-if(typeof data92 !== "string"){
-const err212 = {instancePath:instancePath+"/probe/verdict",schemaPath:"#/properties/probe/anyOf/1/properties/verdict/type",keyword:"type",params:{type: "string"},message:"must be string"};
-if(vErrors === null){
-vErrors = [err212];
-}
-else {
-vErrors.push(err212);
-}
-errors++;
-}
-if(!(((data92 === "prepare") || (data92 === "commit")) || (data92 === "abort"))){
-const err213 = {instancePath:instancePath+"/probe/verdict",schemaPath:"#/properties/probe/anyOf/1/properties/verdict/enum",keyword:"enum",params:{allowedValues: schema31.properties.probe.anyOf[1].properties.verdict.enum},message:"must be equal to one of the allowed values"};
-if(vErrors === null){
-vErrors = [err213];
-}
-else {
-vErrors.push(err213);
-}
-errors++;
-}
-var valid29 = _errs222 === errors;
-}
-else {
-var valid29 = true;
-}
-}
-}
-}
-}
-else {
-const err214 = {instancePath:instancePath+"/probe",schemaPath:"#/properties/probe/anyOf/1/type",keyword:"type",params:{type: "object"},message:"must be object"};
-if(vErrors === null){
-vErrors = [err214];
-}
-else {
-vErrors.push(err214);
-}
-errors++;
-}
-}
-var _valid4 = _errs217 === errors;
-valid28 = valid28 || _valid4;
-if(!valid28){
-const err215 = {instancePath:instancePath+"/probe",schemaPath:"#/properties/probe/anyOf",keyword:"anyOf",params:{},message:"must match a schema in anyOf"};
-if(vErrors === null){
-vErrors = [err215];
-}
-else {
-vErrors.push(err215);
-}
-errors++;
-validate20.errors = vErrors;
-return false;
-}
-else {
-errors = _errs214;
-if(vErrors !== null){
-if(_errs214){
-vErrors.length = _errs214;
-}
-else {
-vErrors = null;
-}
-}
-}
-var valid0 = _errs213 === errors;
-}
-else {
-var valid0 = true;
-}
-if(valid0){
-if(data.vote !== undefined && func0.call(data, "vote")){
-let data93 = data.vote;
-const _errs224 = errors;
-const _errs225 = errors;
-let valid30 = false;
-const _errs226 = errors;
-if(data93 !== null){
-const err216 = {instancePath:instancePath+"/vote",schemaPath:"#/properties/vote/anyOf/0/type",keyword:"type",params:{type: "null"},message:"must be null"};
-if(vErrors === null){
-vErrors = [err216];
-}
-else {
-vErrors.push(err216);
-}
-errors++;
-}
-var _valid5 = _errs226 === errors;
-valid30 = valid30 || _valid5;
-const _errs228 = errors;
-if(errors === _errs228){
-if(data93 && typeof data93 == "object" && !Array.isArray(data93)){
-let missing13;
-if((((((data93.token === undefined) || (!(func0.call(data93, "token")))) && (missing13 = "token")) || (((data93.idle === undefined) || (!(func0.call(data93, "idle")))) && (missing13 = "idle"))) || (((data93.ledger === undefined) || (!(func0.call(data93, "ledger")))) && (missing13 = "ledger"))) || (((data93.committed === undefined) || (!(func0.call(data93, "committed")))) && (missing13 = "committed"))){
-const err217 = {instancePath:instancePath+"/vote",schemaPath:"#/properties/vote/anyOf/1/required",keyword:"required",params:{missingProperty: missing13},message:"must have required property '"+missing13+"'"};
-if(vErrors === null){
-vErrors = [err217];
-}
-else {
-vErrors.push(err217);
-}
-errors++;
-}
-else {
-const _errs230 = errors;
-for(const key13 of Object.keys(data93)){
-if(!((((key13 === "token") || (key13 === "idle")) || (key13 === "ledger")) || (key13 === "committed"))){
-const err218 = {instancePath:instancePath+"/vote",schemaPath:"#/properties/vote/anyOf/1/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key13},message:"must NOT have additional properties"};
-if(vErrors === null){
-vErrors = [err218];
-}
-else {
-vErrors.push(err218);
-}
-errors++;
-break;
-}
-}
-if(_errs230 === errors){
-if(data93.token !== undefined && func0.call(data93, "token")){
-let data94 = data93.token;
-const _errs231 = errors;
-if(errors === _errs231){
-if(typeof data94 === "string"){
-if(!pattern7.test(data94)){
-const err219 = {instancePath:instancePath+"/vote/token",schemaPath:"#/properties/vote/anyOf/1/properties/token/pattern",keyword:"pattern",params:{pattern: "^[0-9a-f]{64}$"},message:"must match pattern \""+"^[0-9a-f]{64}$"+"\""};
-if(vErrors === null){
-vErrors = [err219];
-}
-else {
-vErrors.push(err219);
-}
-errors++;
-}
-}
-else {
-const err220 = {instancePath:instancePath+"/vote/token",schemaPath:"#/properties/vote/anyOf/1/properties/token/type",keyword:"type",params:{type: "string"},message:"must be string"};
-if(vErrors === null){
-vErrors = [err220];
-}
-else {
-vErrors.push(err220);
-}
-errors++;
-}
-}
-var valid31 = _errs231 === errors;
-}
-else {
-var valid31 = true;
-}
-if(valid31){
-if(data93.idle !== undefined && func0.call(data93, "idle")){
-const _errs233 = errors;
-if(typeof data93.idle !== "boolean"){
-const err221 = {instancePath:instancePath+"/vote/idle",schemaPath:"#/properties/vote/anyOf/1/properties/idle/type",keyword:"type",params:{type: "boolean"},message:"must be boolean"};
-if(vErrors === null){
-vErrors = [err221];
-}
-else {
-vErrors.push(err221);
-}
-errors++;
-}
-var valid31 = _errs233 === errors;
-}
-else {
-var valid31 = true;
-}
-if(valid31){
-if(data93.ledger !== undefined && func0.call(data93, "ledger")){
-let data96 = data93.ledger;
-const _errs235 = errors;
-if(errors === _errs235){
-if(typeof data96 === "string"){
-if(!pattern7.test(data96)){
-const err222 = {instancePath:instancePath+"/vote/ledger",schemaPath:"#/properties/vote/anyOf/1/properties/ledger/pattern",keyword:"pattern",params:{pattern: "^[0-9a-f]{64}$"},message:"must match pattern \""+"^[0-9a-f]{64}$"+"\""};
-if(vErrors === null){
-vErrors = [err222];
-}
-else {
-vErrors.push(err222);
-}
-errors++;
-}
-}
-else {
-const err223 = {instancePath:instancePath+"/vote/ledger",schemaPath:"#/properties/vote/anyOf/1/properties/ledger/type",keyword:"type",params:{type: "string"},message:"must be string"};
-if(vErrors === null){
-vErrors = [err223];
-}
-else {
-vErrors.push(err223);
-}
-errors++;
-}
-}
-var valid31 = _errs235 === errors;
-}
-else {
-var valid31 = true;
-}
-if(valid31){
-if(data93.committed !== undefined && func0.call(data93, "committed")){
-const _errs237 = errors;
-if(typeof data93.committed !== "boolean"){
-const err224 = {instancePath:instancePath+"/vote/committed",schemaPath:"#/properties/vote/anyOf/1/properties/committed/type",keyword:"type",params:{type: "boolean"},message:"must be boolean"};
-if(vErrors === null){
-vErrors = [err224];
-}
-else {
-vErrors.push(err224);
-}
-errors++;
-}
-var valid31 = _errs237 === errors;
-}
-else {
-var valid31 = true;
-}
-}
-}
-}
-}
-}
-}
-else {
-const err225 = {instancePath:instancePath+"/vote",schemaPath:"#/properties/vote/anyOf/1/type",keyword:"type",params:{type: "object"},message:"must be object"};
-if(vErrors === null){
-vErrors = [err225];
-}
-else {
-vErrors.push(err225);
-}
-errors++;
-}
-}
-var _valid5 = _errs228 === errors;
-valid30 = valid30 || _valid5;
-if(!valid30){
-const err226 = {instancePath:instancePath+"/vote",schemaPath:"#/properties/vote/anyOf",keyword:"anyOf",params:{},message:"must match a schema in anyOf"};
-if(vErrors === null){
-vErrors = [err226];
-}
-else {
-vErrors.push(err226);
-}
-errors++;
-validate20.errors = vErrors;
-return false;
-}
-else {
-errors = _errs225;
-if(vErrors !== null){
-if(_errs225){
-vErrors.length = _errs225;
-}
-else {
-vErrors = null;
-}
-}
-}
-var valid0 = _errs224 === errors;
-}
-else {
-var valid0 = true;
-}
-if(valid0){
-if(data.renewal !== undefined && func0.call(data, "renewal")){
-let data98 = data.renewal;
+let data101 = data.probe;
 const _errs239 = errors;
 const _errs240 = errors;
 let valid32 = false;
 const _errs241 = errors;
-if(data98 !== null){
-const err227 = {instancePath:instancePath+"/renewal",schemaPath:"#/properties/renewal/anyOf/0/type",keyword:"type",params:{type: "null"},message:"must be null"};
+if(data101 !== null){
+const err237 = {instancePath:instancePath+"/probe",schemaPath:"#/properties/probe/anyOf/0/type",keyword:"type",params:{type: "null"},message:"must be null"};
 if(vErrors === null){
-vErrors = [err227];
+vErrors = [err237];
 }
 else {
-vErrors.push(err227);
+vErrors.push(err237);
 }
 errors++;
 }
-var _valid6 = _errs241 === errors;
-valid32 = valid32 || _valid6;
+var _valid4 = _errs241 === errors;
+valid32 = valid32 || _valid4;
 const _errs243 = errors;
-if(!(data98 && typeof data98 == "object" && !Array.isArray(data98))){
-const err228 = {instancePath:instancePath+"/renewal",schemaPath:"#/properties/renewal/anyOf/1/type",keyword:"type",params:{type: "object"},message:"must be object"};
+if(errors === _errs243){
+if(data101 && typeof data101 == "object" && !Array.isArray(data101)){
+let missing14;
+if((((data101.token === undefined) || (!(func0.call(data101, "token")))) && (missing14 = "token")) || (((data101.verdict === undefined) || (!(func0.call(data101, "verdict")))) && (missing14 = "verdict"))){
+const err238 = {instancePath:instancePath+"/probe",schemaPath:"#/properties/probe/anyOf/1/required",keyword:"required",params:{missingProperty: missing14},message:"must have required property '"+missing14+"'"};
 if(vErrors === null){
-vErrors = [err228];
+vErrors = [err238];
 }
 else {
-vErrors.push(err228);
+vErrors.push(err238);
 }
 errors++;
 }
-var _valid6 = _errs243 === errors;
-valid32 = valid32 || _valid6;
-if(!valid32){
-const err229 = {instancePath:instancePath+"/renewal",schemaPath:"#/properties/renewal/anyOf",keyword:"anyOf",params:{},message:"must match a schema in anyOf"};
+else {
+const _errs245 = errors;
+for(const key14 of Object.keys(data101)){
+if(!((key14 === "token") || (key14 === "verdict"))){
+const err239 = {instancePath:instancePath+"/probe",schemaPath:"#/properties/probe/anyOf/1/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key14},message:"must NOT have additional properties"};
 if(vErrors === null){
-vErrors = [err229];
+vErrors = [err239];
 }
 else {
-vErrors.push(err229);
+vErrors.push(err239);
+}
+errors++;
+break;
+}
+}
+if(_errs245 === errors){
+if(data101.token !== undefined && func0.call(data101, "token")){
+let data102 = data101.token;
+const _errs246 = errors;
+if(errors === _errs246){
+if(typeof data102 === "string"){
+if(!pattern7.test(data102)){
+const err240 = {instancePath:instancePath+"/probe/token",schemaPath:"#/properties/probe/anyOf/1/properties/token/pattern",keyword:"pattern",params:{pattern: "^[0-9a-f]{64}$"},message:"must match pattern \""+"^[0-9a-f]{64}$"+"\""};
+if(vErrors === null){
+vErrors = [err240];
+}
+else {
+vErrors.push(err240);
+}
+errors++;
+}
+}
+else {
+const err241 = {instancePath:instancePath+"/probe/token",schemaPath:"#/properties/probe/anyOf/1/properties/token/type",keyword:"type",params:{type: "string"},message:"must be string"};
+if(vErrors === null){
+vErrors = [err241];
+}
+else {
+vErrors.push(err241);
+}
+errors++;
+}
+}
+var valid33 = _errs246 === errors;
+}
+else {
+var valid33 = true;
+}
+if(valid33){
+if(data101.verdict !== undefined && func0.call(data101, "verdict")){
+let data103 = data101.verdict;
+const _errs248 = errors;
+if(typeof data103 !== "string"){
+const err242 = {instancePath:instancePath+"/probe/verdict",schemaPath:"#/properties/probe/anyOf/1/properties/verdict/type",keyword:"type",params:{type: "string"},message:"must be string"};
+if(vErrors === null){
+vErrors = [err242];
+}
+else {
+vErrors.push(err242);
+}
+errors++;
+}
+if(!(((data103 === "prepare") || (data103 === "commit")) || (data103 === "abort"))){
+const err243 = {instancePath:instancePath+"/probe/verdict",schemaPath:"#/properties/probe/anyOf/1/properties/verdict/enum",keyword:"enum",params:{allowedValues: schema31.properties.probe.anyOf[1].properties.verdict.enum},message:"must be equal to one of the allowed values"};
+if(vErrors === null){
+vErrors = [err243];
+}
+else {
+vErrors.push(err243);
+}
+errors++;
+}
+var valid33 = _errs248 === errors;
+}
+else {
+var valid33 = true;
+}
+}
+}
+}
+}
+else {
+const err244 = {instancePath:instancePath+"/probe",schemaPath:"#/properties/probe/anyOf/1/type",keyword:"type",params:{type: "object"},message:"must be object"};
+if(vErrors === null){
+vErrors = [err244];
+}
+else {
+vErrors.push(err244);
+}
+errors++;
+}
+}
+var _valid4 = _errs243 === errors;
+valid32 = valid32 || _valid4;
+if(!valid32){
+const err245 = {instancePath:instancePath+"/probe",schemaPath:"#/properties/probe/anyOf",keyword:"anyOf",params:{},message:"must match a schema in anyOf"};
+if(vErrors === null){
+vErrors = [err245];
+}
+else {
+vErrors.push(err245);
 }
 errors++;
 validate20.errors = vErrors;
@@ -4346,275 +4590,14 @@ else {
 var valid0 = true;
 }
 if(valid0){
-if(data.stop !== undefined && func0.call(data, "stop")){
-let data99 = data.stop;
-const _errs246 = errors;
-const _errs247 = errors;
-let valid33 = false;
-const _errs248 = errors;
-if(data99 !== null){
-const err230 = {instancePath:instancePath+"/stop",schemaPath:"#/properties/stop/anyOf/0/type",keyword:"type",params:{type: "null"},message:"must be null"};
-if(vErrors === null){
-vErrors = [err230];
-}
-else {
-vErrors.push(err230);
-}
-errors++;
-}
-var _valid7 = _errs248 === errors;
-valid33 = valid33 || _valid7;
+if(data.vote !== undefined && func0.call(data, "vote")){
+let data104 = data.vote;
 const _errs250 = errors;
-if(errors === _errs250){
-if(data99 && typeof data99 == "object" && !Array.isArray(data99)){
-let missing14;
-if(((data99.kind === undefined) || (!(func0.call(data99, "kind")))) && (missing14 = "kind")){
-const err231 = {instancePath:instancePath+"/stop",schemaPath:"#/properties/stop/anyOf/1/required",keyword:"required",params:{missingProperty: missing14},message:"must have required property '"+missing14+"'"};
-if(vErrors === null){
-vErrors = [err231];
-}
-else {
-vErrors.push(err231);
-}
-errors++;
-}
-else {
+const _errs251 = errors;
+let valid34 = false;
 const _errs252 = errors;
-for(const key14 of Object.keys(data99)){
-if(!(key14 === "kind")){
-const err232 = {instancePath:instancePath+"/stop",schemaPath:"#/properties/stop/anyOf/1/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key14},message:"must NOT have additional properties"};
-if(vErrors === null){
-vErrors = [err232];
-}
-else {
-vErrors.push(err232);
-}
-errors++;
-break;
-}
-}
-if(_errs252 === errors){
-if(data99.kind !== undefined && func0.call(data99, "kind")){
-let data100 = data99.kind;
-if(typeof data100 !== "string"){
-const err233 = {instancePath:instancePath+"/stop/kind",schemaPath:"#/properties/stop/anyOf/1/properties/kind/type",keyword:"type",params:{type: "string"},message:"must be string"};
-if(vErrors === null){
-vErrors = [err233];
-}
-else {
-vErrors.push(err233);
-}
-errors++;
-}
-if(!((data100 === "drain") || (data100 === "now"))){
-const err234 = {instancePath:instancePath+"/stop/kind",schemaPath:"#/properties/stop/anyOf/1/properties/kind/enum",keyword:"enum",params:{allowedValues: schema31.properties.stop.anyOf[1].properties.kind.enum},message:"must be equal to one of the allowed values"};
-if(vErrors === null){
-vErrors = [err234];
-}
-else {
-vErrors.push(err234);
-}
-errors++;
-}
-}
-}
-}
-}
-else {
-const err235 = {instancePath:instancePath+"/stop",schemaPath:"#/properties/stop/anyOf/1/type",keyword:"type",params:{type: "object"},message:"must be object"};
-if(vErrors === null){
-vErrors = [err235];
-}
-else {
-vErrors.push(err235);
-}
-errors++;
-}
-}
-var _valid7 = _errs250 === errors;
-valid33 = valid33 || _valid7;
-if(!valid33){
-const err236 = {instancePath:instancePath+"/stop",schemaPath:"#/properties/stop/anyOf",keyword:"anyOf",params:{},message:"must match a schema in anyOf"};
-if(vErrors === null){
-vErrors = [err236];
-}
-else {
-vErrors.push(err236);
-}
-errors++;
-validate20.errors = vErrors;
-return false;
-}
-else {
-errors = _errs247;
-if(vErrors !== null){
-if(_errs247){
-vErrors.length = _errs247;
-}
-else {
-vErrors = null;
-}
-}
-}
-var valid0 = _errs246 === errors;
-}
-else {
-var valid0 = true;
-}
-if(valid0){
-if(data.failure !== undefined && func0.call(data, "failure")){
-let data101 = data.failure;
-const _errs255 = errors;
-const _errs256 = errors;
-let valid35 = false;
-const _errs257 = errors;
-if(data101 !== null){
-const err237 = {instancePath:instancePath+"/failure",schemaPath:"#/properties/failure/anyOf/0/type",keyword:"type",params:{type: "null"},message:"must be null"};
-if(vErrors === null){
-vErrors = [err237];
-}
-else {
-vErrors.push(err237);
-}
-errors++;
-}
-var _valid8 = _errs257 === errors;
-valid35 = valid35 || _valid8;
-const _errs259 = errors;
-if(errors === _errs259){
-if(data101 && typeof data101 == "object" && !Array.isArray(data101)){
-let missing15;
-if(((((data101.failedGeneration === undefined) || (!(func0.call(data101, "failedGeneration")))) && (missing15 = "failedGeneration")) || (((data101.code === undefined) || (!(func0.call(data101, "code")))) && (missing15 = "code"))) || (((data101.text === undefined) || (!(func0.call(data101, "text")))) && (missing15 = "text"))){
-const err238 = {instancePath:instancePath+"/failure",schemaPath:"#/properties/failure/anyOf/1/required",keyword:"required",params:{missingProperty: missing15},message:"must have required property '"+missing15+"'"};
-if(vErrors === null){
-vErrors = [err238];
-}
-else {
-vErrors.push(err238);
-}
-errors++;
-}
-else {
-const _errs261 = errors;
-for(const key15 of Object.keys(data101)){
-if(!(((key15 === "failedGeneration") || (key15 === "code")) || (key15 === "text"))){
-const err239 = {instancePath:instancePath+"/failure",schemaPath:"#/properties/failure/anyOf/1/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key15},message:"must NOT have additional properties"};
-if(vErrors === null){
-vErrors = [err239];
-}
-else {
-vErrors.push(err239);
-}
-errors++;
-break;
-}
-}
-if(_errs261 === errors){
-if(data101.failedGeneration !== undefined && func0.call(data101, "failedGeneration")){
-let data102 = data101.failedGeneration;
-const _errs262 = errors;
-if(errors === _errs262){
-if(typeof data102 === "string"){
-if(!pattern25.test(data102)){
-const err240 = {instancePath:instancePath+"/failure/failedGeneration",schemaPath:"#/properties/failure/anyOf/1/properties/failedGeneration/pattern",keyword:"pattern",params:{pattern: "^(0|[1-9][0-9]{0,18})$"},message:"must match pattern \""+"^(0|[1-9][0-9]{0,18})$"+"\""};
-if(vErrors === null){
-vErrors = [err240];
-}
-else {
-vErrors.push(err240);
-}
-errors++;
-}
-}
-else {
-const err241 = {instancePath:instancePath+"/failure/failedGeneration",schemaPath:"#/properties/failure/anyOf/1/properties/failedGeneration/type",keyword:"type",params:{type: "string"},message:"must be string"};
-if(vErrors === null){
-vErrors = [err241];
-}
-else {
-vErrors.push(err241);
-}
-errors++;
-}
-}
-var valid36 = _errs262 === errors;
-}
-else {
-var valid36 = true;
-}
-if(valid36){
-if(data101.code !== undefined && func0.call(data101, "code")){
-let data103 = data101.code;
-const _errs264 = errors;
-if(errors === _errs264){
-if(typeof data103 === "string"){
-if(!pattern26.test(data103)){
-const err242 = {instancePath:instancePath+"/failure/code",schemaPath:"#/properties/failure/anyOf/1/properties/code/pattern",keyword:"pattern",params:{pattern: "^E_[A-Z_]{1,40}$"},message:"must match pattern \""+"^E_[A-Z_]{1,40}$"+"\""};
-if(vErrors === null){
-vErrors = [err242];
-}
-else {
-vErrors.push(err242);
-}
-errors++;
-}
-}
-else {
-const err243 = {instancePath:instancePath+"/failure/code",schemaPath:"#/properties/failure/anyOf/1/properties/code/type",keyword:"type",params:{type: "string"},message:"must be string"};
-if(vErrors === null){
-vErrors = [err243];
-}
-else {
-vErrors.push(err243);
-}
-errors++;
-}
-}
-var valid36 = _errs264 === errors;
-}
-else {
-var valid36 = true;
-}
-if(valid36){
-if(data101.text !== undefined && func0.call(data101, "text")){
-let data104 = data101.text;
-const _errs266 = errors;
-if(errors === _errs266){
-if(typeof data104 === "string"){
-if(!pattern12.test(data104)){
-const err244 = {instancePath:instancePath+"/failure/text",schemaPath:"#/properties/failure/anyOf/1/properties/text/pattern",keyword:"pattern",params:{pattern: "^[^\\u0000]{0,512}$"},message:"must match pattern \""+"^[^\\u0000]{0,512}$"+"\""};
-if(vErrors === null){
-vErrors = [err244];
-}
-else {
-vErrors.push(err244);
-}
-errors++;
-}
-}
-else {
-const err245 = {instancePath:instancePath+"/failure/text",schemaPath:"#/properties/failure/anyOf/1/properties/text/type",keyword:"type",params:{type: "string"},message:"must be string"};
-if(vErrors === null){
-vErrors = [err245];
-}
-else {
-vErrors.push(err245);
-}
-errors++;
-}
-}
-var valid36 = _errs266 === errors;
-}
-else {
-var valid36 = true;
-}
-}
-}
-}
-}
-}
-else {
-const err246 = {instancePath:instancePath+"/failure",schemaPath:"#/properties/failure/anyOf/1/type",keyword:"type",params:{type: "object"},message:"must be object"};
+if(data104 !== null){
+const err246 = {instancePath:instancePath+"/vote",schemaPath:"#/properties/vote/anyOf/0/type",keyword:"type",params:{type: "null"},message:"must be null"};
 if(vErrors === null){
 vErrors = [err246];
 }
@@ -4623,11 +4606,14 @@ vErrors.push(err246);
 }
 errors++;
 }
-}
-var _valid8 = _errs259 === errors;
-valid35 = valid35 || _valid8;
-if(!valid35){
-const err247 = {instancePath:instancePath+"/failure",schemaPath:"#/properties/failure/anyOf",keyword:"anyOf",params:{},message:"must match a schema in anyOf"};
+var _valid5 = _errs252 === errors;
+valid34 = valid34 || _valid5;
+const _errs254 = errors;
+if(errors === _errs254){
+if(data104 && typeof data104 == "object" && !Array.isArray(data104)){
+let missing15;
+if((((((data104.token === undefined) || (!(func0.call(data104, "token")))) && (missing15 = "token")) || (((data104.idle === undefined) || (!(func0.call(data104, "idle")))) && (missing15 = "idle"))) || (((data104.ledger === undefined) || (!(func0.call(data104, "ledger")))) && (missing15 = "ledger"))) || (((data104.committed === undefined) || (!(func0.call(data104, "committed")))) && (missing15 = "committed"))){
+const err247 = {instancePath:instancePath+"/vote",schemaPath:"#/properties/vote/anyOf/1/required",keyword:"required",params:{missingProperty: missing15},message:"must have required property '"+missing15+"'"};
 if(vErrors === null){
 vErrors = [err247];
 }
@@ -4635,78 +4621,593 @@ else {
 vErrors.push(err247);
 }
 errors++;
+}
+else {
+const _errs256 = errors;
+for(const key15 of Object.keys(data104)){
+if(!((((key15 === "token") || (key15 === "idle")) || (key15 === "ledger")) || (key15 === "committed"))){
+const err248 = {instancePath:instancePath+"/vote",schemaPath:"#/properties/vote/anyOf/1/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key15},message:"must NOT have additional properties"};
+if(vErrors === null){
+vErrors = [err248];
+}
+else {
+vErrors.push(err248);
+}
+errors++;
+break;
+}
+}
+if(_errs256 === errors){
+if(data104.token !== undefined && func0.call(data104, "token")){
+let data105 = data104.token;
+const _errs257 = errors;
+if(errors === _errs257){
+if(typeof data105 === "string"){
+if(!pattern7.test(data105)){
+const err249 = {instancePath:instancePath+"/vote/token",schemaPath:"#/properties/vote/anyOf/1/properties/token/pattern",keyword:"pattern",params:{pattern: "^[0-9a-f]{64}$"},message:"must match pattern \""+"^[0-9a-f]{64}$"+"\""};
+if(vErrors === null){
+vErrors = [err249];
+}
+else {
+vErrors.push(err249);
+}
+errors++;
+}
+}
+else {
+const err250 = {instancePath:instancePath+"/vote/token",schemaPath:"#/properties/vote/anyOf/1/properties/token/type",keyword:"type",params:{type: "string"},message:"must be string"};
+if(vErrors === null){
+vErrors = [err250];
+}
+else {
+vErrors.push(err250);
+}
+errors++;
+}
+}
+var valid35 = _errs257 === errors;
+}
+else {
+var valid35 = true;
+}
+if(valid35){
+if(data104.idle !== undefined && func0.call(data104, "idle")){
+const _errs259 = errors;
+if(typeof data104.idle !== "boolean"){
+const err251 = {instancePath:instancePath+"/vote/idle",schemaPath:"#/properties/vote/anyOf/1/properties/idle/type",keyword:"type",params:{type: "boolean"},message:"must be boolean"};
+if(vErrors === null){
+vErrors = [err251];
+}
+else {
+vErrors.push(err251);
+}
+errors++;
+}
+var valid35 = _errs259 === errors;
+}
+else {
+var valid35 = true;
+}
+if(valid35){
+if(data104.ledger !== undefined && func0.call(data104, "ledger")){
+let data107 = data104.ledger;
+const _errs261 = errors;
+if(errors === _errs261){
+if(typeof data107 === "string"){
+if(!pattern7.test(data107)){
+const err252 = {instancePath:instancePath+"/vote/ledger",schemaPath:"#/properties/vote/anyOf/1/properties/ledger/pattern",keyword:"pattern",params:{pattern: "^[0-9a-f]{64}$"},message:"must match pattern \""+"^[0-9a-f]{64}$"+"\""};
+if(vErrors === null){
+vErrors = [err252];
+}
+else {
+vErrors.push(err252);
+}
+errors++;
+}
+}
+else {
+const err253 = {instancePath:instancePath+"/vote/ledger",schemaPath:"#/properties/vote/anyOf/1/properties/ledger/type",keyword:"type",params:{type: "string"},message:"must be string"};
+if(vErrors === null){
+vErrors = [err253];
+}
+else {
+vErrors.push(err253);
+}
+errors++;
+}
+}
+var valid35 = _errs261 === errors;
+}
+else {
+var valid35 = true;
+}
+if(valid35){
+if(data104.committed !== undefined && func0.call(data104, "committed")){
+const _errs263 = errors;
+if(typeof data104.committed !== "boolean"){
+const err254 = {instancePath:instancePath+"/vote/committed",schemaPath:"#/properties/vote/anyOf/1/properties/committed/type",keyword:"type",params:{type: "boolean"},message:"must be boolean"};
+if(vErrors === null){
+vErrors = [err254];
+}
+else {
+vErrors.push(err254);
+}
+errors++;
+}
+var valid35 = _errs263 === errors;
+}
+else {
+var valid35 = true;
+}
+}
+}
+}
+}
+}
+}
+else {
+const err255 = {instancePath:instancePath+"/vote",schemaPath:"#/properties/vote/anyOf/1/type",keyword:"type",params:{type: "object"},message:"must be object"};
+if(vErrors === null){
+vErrors = [err255];
+}
+else {
+vErrors.push(err255);
+}
+errors++;
+}
+}
+var _valid5 = _errs254 === errors;
+valid34 = valid34 || _valid5;
+if(!valid34){
+const err256 = {instancePath:instancePath+"/vote",schemaPath:"#/properties/vote/anyOf",keyword:"anyOf",params:{},message:"must match a schema in anyOf"};
+if(vErrors === null){
+vErrors = [err256];
+}
+else {
+vErrors.push(err256);
+}
+errors++;
 validate20.errors = vErrors;
 return false;
 }
 else {
-errors = _errs256;
+errors = _errs251;
 if(vErrors !== null){
-if(_errs256){
-vErrors.length = _errs256;
+if(_errs251){
+vErrors.length = _errs251;
 }
 else {
 vErrors = null;
 }
 }
 }
-var valid0 = _errs255 === errors;
+var valid0 = _errs250 === errors;
+}
+else {
+var valid0 = true;
+}
+if(valid0){
+if(data.renewal !== undefined && func0.call(data, "renewal")){
+let data109 = data.renewal;
+const _errs265 = errors;
+const _errs266 = errors;
+let valid36 = false;
+const _errs267 = errors;
+if(data109 !== null){
+const err257 = {instancePath:instancePath+"/renewal",schemaPath:"#/properties/renewal/anyOf/0/type",keyword:"type",params:{type: "null"},message:"must be null"};
+if(vErrors === null){
+vErrors = [err257];
+}
+else {
+vErrors.push(err257);
+}
+errors++;
+}
+var _valid6 = _errs267 === errors;
+valid36 = valid36 || _valid6;
+const _errs269 = errors;
+if(!(data109 && typeof data109 == "object" && !Array.isArray(data109))){
+const err258 = {instancePath:instancePath+"/renewal",schemaPath:"#/properties/renewal/anyOf/1/type",keyword:"type",params:{type: "object"},message:"must be object"};
+if(vErrors === null){
+vErrors = [err258];
+}
+else {
+vErrors.push(err258);
+}
+errors++;
+}
+var _valid6 = _errs269 === errors;
+valid36 = valid36 || _valid6;
+if(!valid36){
+const err259 = {instancePath:instancePath+"/renewal",schemaPath:"#/properties/renewal/anyOf",keyword:"anyOf",params:{},message:"must match a schema in anyOf"};
+if(vErrors === null){
+vErrors = [err259];
+}
+else {
+vErrors.push(err259);
+}
+errors++;
+validate20.errors = vErrors;
+return false;
+}
+else {
+errors = _errs266;
+if(vErrors !== null){
+if(_errs266){
+vErrors.length = _errs266;
+}
+else {
+vErrors = null;
+}
+}
+}
+var valid0 = _errs265 === errors;
+}
+else {
+var valid0 = true;
+}
+if(valid0){
+if(data.stop !== undefined && func0.call(data, "stop")){
+let data110 = data.stop;
+const _errs272 = errors;
+const _errs273 = errors;
+let valid37 = false;
+const _errs274 = errors;
+if(data110 !== null){
+const err260 = {instancePath:instancePath+"/stop",schemaPath:"#/properties/stop/anyOf/0/type",keyword:"type",params:{type: "null"},message:"must be null"};
+if(vErrors === null){
+vErrors = [err260];
+}
+else {
+vErrors.push(err260);
+}
+errors++;
+}
+var _valid7 = _errs274 === errors;
+valid37 = valid37 || _valid7;
+const _errs276 = errors;
+if(errors === _errs276){
+if(data110 && typeof data110 == "object" && !Array.isArray(data110)){
+let missing16;
+if(((data110.kind === undefined) || (!(func0.call(data110, "kind")))) && (missing16 = "kind")){
+const err261 = {instancePath:instancePath+"/stop",schemaPath:"#/properties/stop/anyOf/1/required",keyword:"required",params:{missingProperty: missing16},message:"must have required property '"+missing16+"'"};
+if(vErrors === null){
+vErrors = [err261];
+}
+else {
+vErrors.push(err261);
+}
+errors++;
+}
+else {
+const _errs278 = errors;
+for(const key16 of Object.keys(data110)){
+if(!(key16 === "kind")){
+const err262 = {instancePath:instancePath+"/stop",schemaPath:"#/properties/stop/anyOf/1/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key16},message:"must NOT have additional properties"};
+if(vErrors === null){
+vErrors = [err262];
+}
+else {
+vErrors.push(err262);
+}
+errors++;
+break;
+}
+}
+if(_errs278 === errors){
+if(data110.kind !== undefined && func0.call(data110, "kind")){
+let data111 = data110.kind;
+if(typeof data111 !== "string"){
+const err263 = {instancePath:instancePath+"/stop/kind",schemaPath:"#/properties/stop/anyOf/1/properties/kind/type",keyword:"type",params:{type: "string"},message:"must be string"};
+if(vErrors === null){
+vErrors = [err263];
+}
+else {
+vErrors.push(err263);
+}
+errors++;
+}
+if(!((data111 === "drain") || (data111 === "now"))){
+const err264 = {instancePath:instancePath+"/stop/kind",schemaPath:"#/properties/stop/anyOf/1/properties/kind/enum",keyword:"enum",params:{allowedValues: schema31.properties.stop.anyOf[1].properties.kind.enum},message:"must be equal to one of the allowed values"};
+if(vErrors === null){
+vErrors = [err264];
+}
+else {
+vErrors.push(err264);
+}
+errors++;
+}
+}
+}
+}
+}
+else {
+const err265 = {instancePath:instancePath+"/stop",schemaPath:"#/properties/stop/anyOf/1/type",keyword:"type",params:{type: "object"},message:"must be object"};
+if(vErrors === null){
+vErrors = [err265];
+}
+else {
+vErrors.push(err265);
+}
+errors++;
+}
+}
+var _valid7 = _errs276 === errors;
+valid37 = valid37 || _valid7;
+if(!valid37){
+const err266 = {instancePath:instancePath+"/stop",schemaPath:"#/properties/stop/anyOf",keyword:"anyOf",params:{},message:"must match a schema in anyOf"};
+if(vErrors === null){
+vErrors = [err266];
+}
+else {
+vErrors.push(err266);
+}
+errors++;
+validate20.errors = vErrors;
+return false;
+}
+else {
+errors = _errs273;
+if(vErrors !== null){
+if(_errs273){
+vErrors.length = _errs273;
+}
+else {
+vErrors = null;
+}
+}
+}
+var valid0 = _errs272 === errors;
+}
+else {
+var valid0 = true;
+}
+if(valid0){
+if(data.failure !== undefined && func0.call(data, "failure")){
+let data112 = data.failure;
+const _errs281 = errors;
+const _errs282 = errors;
+let valid39 = false;
+const _errs283 = errors;
+if(data112 !== null){
+const err267 = {instancePath:instancePath+"/failure",schemaPath:"#/properties/failure/anyOf/0/type",keyword:"type",params:{type: "null"},message:"must be null"};
+if(vErrors === null){
+vErrors = [err267];
+}
+else {
+vErrors.push(err267);
+}
+errors++;
+}
+var _valid8 = _errs283 === errors;
+valid39 = valid39 || _valid8;
+const _errs285 = errors;
+if(errors === _errs285){
+if(data112 && typeof data112 == "object" && !Array.isArray(data112)){
+let missing17;
+if(((((data112.failedGeneration === undefined) || (!(func0.call(data112, "failedGeneration")))) && (missing17 = "failedGeneration")) || (((data112.code === undefined) || (!(func0.call(data112, "code")))) && (missing17 = "code"))) || (((data112.text === undefined) || (!(func0.call(data112, "text")))) && (missing17 = "text"))){
+const err268 = {instancePath:instancePath+"/failure",schemaPath:"#/properties/failure/anyOf/1/required",keyword:"required",params:{missingProperty: missing17},message:"must have required property '"+missing17+"'"};
+if(vErrors === null){
+vErrors = [err268];
+}
+else {
+vErrors.push(err268);
+}
+errors++;
+}
+else {
+const _errs287 = errors;
+for(const key17 of Object.keys(data112)){
+if(!(((key17 === "failedGeneration") || (key17 === "code")) || (key17 === "text"))){
+const err269 = {instancePath:instancePath+"/failure",schemaPath:"#/properties/failure/anyOf/1/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key17},message:"must NOT have additional properties"};
+if(vErrors === null){
+vErrors = [err269];
+}
+else {
+vErrors.push(err269);
+}
+errors++;
+break;
+}
+}
+if(_errs287 === errors){
+if(data112.failedGeneration !== undefined && func0.call(data112, "failedGeneration")){
+let data113 = data112.failedGeneration;
+const _errs288 = errors;
+if(errors === _errs288){
+if(typeof data113 === "string"){
+if(!pattern28.test(data113)){
+const err270 = {instancePath:instancePath+"/failure/failedGeneration",schemaPath:"#/properties/failure/anyOf/1/properties/failedGeneration/pattern",keyword:"pattern",params:{pattern: "^(0|[1-9][0-9]{0,18})$"},message:"must match pattern \""+"^(0|[1-9][0-9]{0,18})$"+"\""};
+if(vErrors === null){
+vErrors = [err270];
+}
+else {
+vErrors.push(err270);
+}
+errors++;
+}
+}
+else {
+const err271 = {instancePath:instancePath+"/failure/failedGeneration",schemaPath:"#/properties/failure/anyOf/1/properties/failedGeneration/type",keyword:"type",params:{type: "string"},message:"must be string"};
+if(vErrors === null){
+vErrors = [err271];
+}
+else {
+vErrors.push(err271);
+}
+errors++;
+}
+}
+var valid40 = _errs288 === errors;
+}
+else {
+var valid40 = true;
+}
+if(valid40){
+if(data112.code !== undefined && func0.call(data112, "code")){
+let data114 = data112.code;
+const _errs290 = errors;
+if(errors === _errs290){
+if(typeof data114 === "string"){
+if(!pattern29.test(data114)){
+const err272 = {instancePath:instancePath+"/failure/code",schemaPath:"#/properties/failure/anyOf/1/properties/code/pattern",keyword:"pattern",params:{pattern: "^E_[A-Z_]{1,40}$"},message:"must match pattern \""+"^E_[A-Z_]{1,40}$"+"\""};
+if(vErrors === null){
+vErrors = [err272];
+}
+else {
+vErrors.push(err272);
+}
+errors++;
+}
+}
+else {
+const err273 = {instancePath:instancePath+"/failure/code",schemaPath:"#/properties/failure/anyOf/1/properties/code/type",keyword:"type",params:{type: "string"},message:"must be string"};
+if(vErrors === null){
+vErrors = [err273];
+}
+else {
+vErrors.push(err273);
+}
+errors++;
+}
+}
+var valid40 = _errs290 === errors;
+}
+else {
+var valid40 = true;
+}
+if(valid40){
+if(data112.text !== undefined && func0.call(data112, "text")){
+let data115 = data112.text;
+const _errs292 = errors;
+if(errors === _errs292){
+if(typeof data115 === "string"){
+if(!pattern12.test(data115)){
+const err274 = {instancePath:instancePath+"/failure/text",schemaPath:"#/properties/failure/anyOf/1/properties/text/pattern",keyword:"pattern",params:{pattern: "^[^\\u0000]{0,512}$"},message:"must match pattern \""+"^[^\\u0000]{0,512}$"+"\""};
+if(vErrors === null){
+vErrors = [err274];
+}
+else {
+vErrors.push(err274);
+}
+errors++;
+}
+}
+else {
+const err275 = {instancePath:instancePath+"/failure/text",schemaPath:"#/properties/failure/anyOf/1/properties/text/type",keyword:"type",params:{type: "string"},message:"must be string"};
+if(vErrors === null){
+vErrors = [err275];
+}
+else {
+vErrors.push(err275);
+}
+errors++;
+}
+}
+var valid40 = _errs292 === errors;
+}
+else {
+var valid40 = true;
+}
+}
+}
+}
+}
+}
+else {
+const err276 = {instancePath:instancePath+"/failure",schemaPath:"#/properties/failure/anyOf/1/type",keyword:"type",params:{type: "object"},message:"must be object"};
+if(vErrors === null){
+vErrors = [err276];
+}
+else {
+vErrors.push(err276);
+}
+errors++;
+}
+}
+var _valid8 = _errs285 === errors;
+valid39 = valid39 || _valid8;
+if(!valid39){
+const err277 = {instancePath:instancePath+"/failure",schemaPath:"#/properties/failure/anyOf",keyword:"anyOf",params:{},message:"must match a schema in anyOf"};
+if(vErrors === null){
+vErrors = [err277];
+}
+else {
+vErrors.push(err277);
+}
+errors++;
+validate20.errors = vErrors;
+return false;
+}
+else {
+errors = _errs282;
+if(vErrors !== null){
+if(_errs282){
+vErrors.length = _errs282;
+}
+else {
+vErrors = null;
+}
+}
+}
+var valid0 = _errs281 === errors;
 }
 else {
 var valid0 = true;
 }
 if(valid0){
 if(data.carrier !== undefined && func0.call(data, "carrier")){
-let data105 = data.carrier;
-const _errs268 = errors;
-if(errors === _errs268){
-if(data105 && typeof data105 == "object" && !Array.isArray(data105)){
-let missing16;
-if((((data105.uses === undefined) || (!(func0.call(data105, "uses")))) && (missing16 = "uses")) || (((data105.sees === undefined) || (!(func0.call(data105, "sees")))) && (missing16 = "sees"))){
-validate20.errors = [{instancePath:instancePath+"/carrier",schemaPath:"#/properties/carrier/required",keyword:"required",params:{missingProperty: missing16},message:"must have required property '"+missing16+"'"}];
+let data116 = data.carrier;
+const _errs294 = errors;
+if(errors === _errs294){
+if(data116 && typeof data116 == "object" && !Array.isArray(data116)){
+let missing18;
+if((((data116.uses === undefined) || (!(func0.call(data116, "uses")))) && (missing18 = "uses")) || (((data116.sees === undefined) || (!(func0.call(data116, "sees")))) && (missing18 = "sees"))){
+validate20.errors = [{instancePath:instancePath+"/carrier",schemaPath:"#/properties/carrier/required",keyword:"required",params:{missingProperty: missing18},message:"must have required property '"+missing18+"'"}];
 return false;
 }
 else {
-const _errs270 = errors;
-for(const key16 of Object.keys(data105)){
-if(!((key16 === "uses") || (key16 === "sees"))){
-validate20.errors = [{instancePath:instancePath+"/carrier",schemaPath:"#/properties/carrier/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key16},message:"must NOT have additional properties"}];
+const _errs296 = errors;
+for(const key18 of Object.keys(data116)){
+if(!((key18 === "uses") || (key18 === "sees"))){
+validate20.errors = [{instancePath:instancePath+"/carrier",schemaPath:"#/properties/carrier/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key18},message:"must NOT have additional properties"}];
 return false;
 break;
 }
 }
-if(_errs270 === errors){
-if(data105.uses !== undefined && func0.call(data105, "uses")){
-let data106 = data105.uses;
-const _errs271 = errors;
-if(typeof data106 !== "string"){
+if(_errs296 === errors){
+if(data116.uses !== undefined && func0.call(data116, "uses")){
+let data117 = data116.uses;
+const _errs297 = errors;
+if(typeof data117 !== "string"){
 validate20.errors = [{instancePath:instancePath+"/carrier/uses",schemaPath:"#/properties/carrier/properties/uses/type",keyword:"type",params:{type: "string"},message:"must be string"}];
 return false;
 }
-if(!(((data106 === "in-place") || (data106 === "both")) || (data106 === "fresh-name"))){
+if(!(((data117 === "in-place") || (data117 === "both")) || (data117 === "fresh-name"))){
 validate20.errors = [{instancePath:instancePath+"/carrier/uses",schemaPath:"#/properties/carrier/properties/uses/enum",keyword:"enum",params:{allowedValues: schema31.properties.carrier.properties.uses.enum},message:"must be equal to one of the allowed values"}];
 return false;
 }
-var valid37 = _errs271 === errors;
+var valid41 = _errs297 === errors;
 }
 else {
-var valid37 = true;
+var valid41 = true;
 }
-if(valid37){
-if(data105.sees !== undefined && func0.call(data105, "sees")){
-let data107 = data105.sees;
-const _errs273 = errors;
-if(typeof data107 !== "string"){
+if(valid41){
+if(data116.sees !== undefined && func0.call(data116, "sees")){
+let data118 = data116.sees;
+const _errs299 = errors;
+if(typeof data118 !== "string"){
 validate20.errors = [{instancePath:instancePath+"/carrier/sees",schemaPath:"#/properties/carrier/properties/sees/type",keyword:"type",params:{type: "string"},message:"must be string"}];
 return false;
 }
-if(!((((data107 === "unknown") || (data107 === "either")) || (data107 === "in-place")) || (data107 === "fresh-name"))){
+if(!((((data118 === "unknown") || (data118 === "either")) || (data118 === "in-place")) || (data118 === "fresh-name"))){
 validate20.errors = [{instancePath:instancePath+"/carrier/sees",schemaPath:"#/properties/carrier/properties/sees/enum",keyword:"enum",params:{allowedValues: schema31.properties.carrier.properties.sees.enum},message:"must be equal to one of the allowed values"}];
 return false;
 }
-var valid37 = _errs273 === errors;
+var valid41 = _errs299 === errors;
 }
 else {
-var valid37 = true;
+var valid41 = true;
 }
 }
 }
@@ -4717,26 +5218,26 @@ validate20.errors = [{instancePath:instancePath+"/carrier",schemaPath:"#/propert
 return false;
 }
 }
-var valid0 = _errs268 === errors;
+var valid0 = _errs294 === errors;
 }
 else {
 var valid0 = true;
 }
 if(valid0){
 if(data.calls !== undefined && func0.call(data, "calls")){
-const _errs275 = errors;
-var valid0 = _errs275 === errors;
+const _errs301 = errors;
+var valid0 = _errs301 === errors;
 }
 else {
 var valid0 = true;
 }
 if(valid0){
 if(data.digest !== undefined && func0.call(data, "digest")){
-let data109 = data.digest;
-const _errs277 = errors;
-if(errors === _errs277){
-if(typeof data109 === "string"){
-if(!pattern7.test(data109)){
+let data120 = data.digest;
+const _errs303 = errors;
+if(errors === _errs303){
+if(typeof data120 === "string"){
+if(!pattern7.test(data120)){
 validate20.errors = [{instancePath:instancePath+"/digest",schemaPath:"#/properties/digest/pattern",keyword:"pattern",params:{pattern: "^[0-9a-f]{64}$"},message:"must match pattern \""+"^[0-9a-f]{64}$"+"\""}];
 return false;
 }
@@ -4746,7 +5247,7 @@ validate20.errors = [{instancePath:instancePath+"/digest",schemaPath:"#/properti
 return false;
 }
 }
-var valid0 = _errs277 === errors;
+var valid0 = _errs303 === errors;
 }
 else {
 var valid0 = true;

@@ -1,0 +1,138 @@
+/** What more than 16 masters do otherwise than few, so that not each of them reads what all others write. */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { SHARDS_MAX } from '../../src/protocol/limits.ts';
+import type { MasterPorts } from '../../src/runtime/options.ts';
+import { simulate, type SimulatedWorld } from '../../src/sim/index.ts';
+import { isLong } from '../support/long.ts';
+import { byKind, type Kinds } from './counting.ts';
+import { Crowd, DEFAULTS, SERVER, eventsOf } from './crowd.ts';
+
+const SIZE = 20;
+const LAST = SIZE - 1;
+
+const inWorld = (body: (world: SimulatedWorld) => Promise<void>): Promise<void> =>
+  simulate({ seed: 20, clients: 52, faults: SERVER }, body);
+
+/** Counts the calls of one client. */
+const watching =
+  (watched: number, kinds: Kinds) =>
+  (ports: MasterPorts, client: number): MasterPorts =>
+    client === watched ? { ...ports, ...byKind(ports, kinds, () => true) } : ports;
+
+/** A host that does not list the input of this name. */
+const blindTo = (ports: MasterPorts, hidden: string): MasterPorts => ({
+  ...ports,
+  corpus: (epoch) => {
+    const corpus = ports.corpus(epoch);
+    const scan = corpus.scan.bind(corpus);
+    corpus.scan = async function* (share) {
+      const listed = (name: string): void => void (name === hidden || share.listed?.(name));
+      for await (const entry of scan({ ...share, listed }))
+        if (entry.kind !== 'input' || entry.input.name !== hidden) yield entry;
+    };
+    return corpus;
+  },
+});
+
+for (const [who, watched] of [
+  ['a founder', LAST],
+  ['a master that joins', SIZE],
+] as const)
+  test(`P-155: ${who} that lists what root has listed does not read the logs of all`, () =>
+    inWorld(async (world) => {
+      const kinds: Kinds = new Map();
+      const crowd = new Crowd(world, {
+        items: 200,
+        itemMs: 600_000,
+        around: watching(watched, kinds),
+      });
+      await crowd.told(crowd.found(SIZE), 'imported');
+      if (watched === SIZE) await crowd.told(crowd.join(1), 'imported');
+      const added = watched === SIZE ? 0 : 200;
+      assert.deepEqual(eventsOf(crowd.masters[watched], 'imported'), [
+        { kind: 'imported', found: 200, added },
+      ]);
+      const read = kinds.get('ledger readFresh') ?? 0;
+      assert.ok(read < SHARDS_MAX, `${read} transactions were read`);
+    }));
+
+test('P-155: an input that only the last of a crowd sees becomes an item', () =>
+  inWorld(async (world) => {
+    const crowd = new Crowd(world, {
+      ...{ items: 10, itemMs: 100 },
+      around: (ports, client) => (client === LAST ? ports : blindTo(ports, '7')),
+    });
+    crowd.found(SIZE);
+    await crowd.ended();
+  }));
+
+test('P-184: who joins a crowd with other inputs under the same names adds them', () =>
+  inWorld(async (world) => {
+    const elsewhere = (ports: MasterPorts): MasterPorts => ({
+      ...ports,
+      corpus: (epoch) => Object.assign(ports.corpus(epoch), { sources: () => 'elsewhere' }),
+    });
+    const crowd = new Crowd(world, {
+      ...{ items: 1, itemMs: 15_000 },
+      around: (ports, client) => (client === SIZE ? elsewhere(ports) : ports),
+    });
+    crowd.found(SIZE);
+    await world.until(() => crowd.starts.length === 1, 60_000, 'the command');
+    world.files.put('input/0', Buffer.from('another content'));
+    crowd.join(1);
+    await crowd.ended(2);
+  }));
+
+test('P-186: when root and the next five are lost, not each of a crowd reads all registers', () =>
+  inWorld(async (world) => {
+    const kinds: Kinds = new Map();
+    const crowd = new Crowd(world, { items: 40, itemMs: 5_000, around: watching(LAST, kinds) });
+    const founders = crowd.found(SIZE);
+    await crowd.told(founders, 'imported');
+    for (const { master } of founders.slice(0, 6)) master.kill();
+    const lostMs = world.now;
+    kinds.clear();
+    await crowd.told(founders.slice(6), 'view');
+    assert.ok(world.now - lostMs < 2 * DEFAULTS.memberTtlMs, `${world.now - lostMs} ms`);
+    const read = kinds.get('register readFresh') ?? 0;
+    assert.ok(read < 300, `${read} registers were read`);
+    await crowd.ended();
+    assert.deepEqual(
+      eventsOf(founders[LAST], 'view').map(({ evicted }) => evicted.length),
+      [6],
+    );
+  }));
+
+test('P-175: commands begin while the lock of the next view is proved', () =>
+  inWorld(async (world) => {
+    const crowd = new Crowd(world, { items: 200, itemMs: 100 });
+    const founders = crowd.found(2);
+    await crowd.told(founders, 'imported');
+    const joiners = crowd.join(6);
+    await crowd.told(founders, 'view');
+    const before = crowd.starts.length;
+    await crowd.told(joiners, 'qualified');
+    assert.ok(crowd.starts.length - before >= 4, `${crowd.starts.length - before} commands`);
+    await crowd.ended();
+    assert.equal(crowd.starts.length, 200);
+  }));
+
+test(
+  'P-177: 50 masters that come within a minute make few views',
+  { skip: !isLong && 'in the long form' },
+  (context) =>
+    inWorld(async (world) => {
+      const crowd = new Crowd(world, { items: 1_000, itemMs: 3_000 });
+      for (let count = 0; count < 50; count += 1) {
+        crowd.join(1);
+        await world.sleep(1_200);
+      }
+      await crowd.ended();
+      const sizes = eventsOf(crowd.masters[0], 'view').map(({ size }) => size);
+      context.diagnostic(
+        `views of ${sizes.join(', ')} masters; ended after ${Math.round(world.now / 1000)} s`,
+      );
+      assert.ok(sizes.length <= 6 && sizes.at(-1) === 50, sizes.join());
+    }),
+);
