@@ -8,7 +8,7 @@ import { closeSync, mkdirSync, openSync, readFileSync, statSync } from 'node:fs'
 import { setTimeout as delay } from 'node:timers/promises';
 
 /** Nothing stays mounted for longer, even if the benchmark was killed. */
-const LIMIT_SECONDS = 900;
+const LIMIT_SECONDS = 1800;
 const READY_MS_MAX = 10_000;
 const OPTIONS = ['-f', '-d', '--multithreaded', '--enable-lock-forwarding'];
 

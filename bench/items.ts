@@ -13,16 +13,16 @@ import { environment, FLOCKSTEP } from './product.ts';
 
 /** `sha256sum` is the quickest command that does what commands do: it reads its input and prints. */
 export const COMMANDS = [
-  { name: '`sha256sum`', words: ['sha256sum'], items: 1000, fewest: 30 },
+  { name: '`sha256sum`', words: ['sha256sum'], items: 3000, fewest: 30 },
   { name: '10 ms', words: ['sh', '-c', 'exec sleep 0.01'], items: 400, fewest: 10 },
   { name: '100 ms', words: ['sh', '-c', 'exec sleep 0.1'], items: 80, fewest: 10 },
 ] as const;
 /** Of the first command: shows what a run takes besides its items. */
 export const FEW = 10;
-const COUNTED = 100;
+const COUNTED = 1000;
 const ROUNDS = 3;
 /** On a slow or busy machine no further round begins after this. */
-const ROUNDS_MS_MAX = 150_000;
+const ROUNDS_MS_MAX = 300_000;
 const RUN_SECONDS_MAX = '600';
 
 export interface Cost {

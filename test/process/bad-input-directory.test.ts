@@ -166,7 +166,7 @@ test('coordination and output directory on different file systems', async (t) =>
   mkdirSync(other);
   for (const ended of await allEnded(masters(t, ground, { size: 2, output: other })))
     assertRefused(ended, 'E_NOT_QUALIFIED', /publication_replace/, /on one file system/);
-  assert.deepEqual(readdirSync(other), []);
+  assert.deepEqual(readdirSync(other), ['.flockstep-dir']);
   const ended = await master(t, ground).ended;
   assertComplete(ended, ground.output, 2);
   assert.ok(!existsSync(join(other, 'results')));

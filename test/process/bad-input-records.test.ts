@@ -12,6 +12,7 @@ import {
   cpSync,
   existsSync,
   mkdirSync,
+  mkdtempSync,
   readdirSync,
   readFileSync,
   renameSync,
@@ -31,11 +32,12 @@ import {
   master,
   masterHere,
   masters,
+  masterWords,
   resealed,
   visibleResults,
   type MasterWords,
 } from './bad-input-helpers.ts';
-import { makeGround, waitUntil, type Ended, type Ground } from './cli-helpers.ts';
+import { flockstep, makeGround, waitUntil, type Ended, type Ground } from './cli-helpers.ts';
 import { isLong } from './targets/support.ts';
 
 const ITEMS = 4;
@@ -78,7 +80,7 @@ const SEALED: Readonly<Record<string, Mutation>> = {
   },
   'another version': (path, good) => {
     const { schema } = JSON.parse(good.toString('utf8')) as { schema: string };
-    writeFileSync(path, resealed(good, { schema: schema.replace(/-v1$/, '-v2') }));
+    writeFileSync(path, resealed(good, { schema: schema.replace(/-v\d+$/, '-v99') }));
   },
 };
 
@@ -88,14 +90,25 @@ const oversized =
   (path) =>
     truncateSync(path, bound + 1);
 
-/** A job of one shard and one master, stopped after its first item. Its inputs are a stored list. */
-const makeStoppedJob = async (t: TestContext, ground: Ground): Promise<void> => {
+/** A job of one shard and one master, stopped after its first item. Its inputs are a list. */
+const makeStoppedJob = async (t: TestContext, ground: Ground, isStored = false): Promise<void> => {
   makePlaces(ground);
+  // Listed files are stored where they lie on another file system than a job that others may join.
+  const elsewhere = mkdtempSync('/dev/shm/flockstep-test-');
+  t.after(() => rmSync(elsewhere, { recursive: true, force: true }));
+  cpSync(ground.input, elsewhere, { recursive: true });
   writeFileSync(
     join(ground.path, 'list'),
-    Array.from({ length: ITEMS }, (_, index) => `in/${index}.txt\n`).join(''),
+    Array.from({ length: ITEMS }, (_, index) => `${elsewhere}/${index}.txt\n`).join(''),
   );
-  const running = master(t, ground, jobWords(ground, { command: [ground.patient, '{}'] }));
+  const words = masterWords(
+    ground,
+    jobWords(ground, { rank: null, command: [ground.patient, '{}'] }),
+  );
+  const running = flockstep(
+    t,
+    isStored ? words.toSpliced(words.indexOf('--size'), 2, '--join') : words,
+  );
   await waitUntil(() => ground.executions().length > 0, 'the first command to begin');
   running.child.kill('SIGTERM');
   ground.allow();
@@ -179,13 +192,13 @@ const KINDS: readonly Kind[] = [
         writeFileSync(path, bytes);
       },
       'another version': (path, good) =>
-        writeFileSync(path, good.toString('latin1').replaceAll('-frame-v3', '-frame-v9'), 'latin1'),
+        writeFileSync(path, good.toString('latin1').replaceAll('-frame-v4', '-frame-v9'), 'latin1'),
       'a duplicate key': (path, good) =>
         writeFileSync(
           path,
           good
             .toString('latin1')
-            .replaceAll('{"schema":"flockstep-frame-v3",', '{"rank":0,"rank":0,'),
+            .replaceAll('{"schema":"flockstep-frame-v4",', '{"rank":0,"rank":0,'),
           'latin1',
         ),
       oversized: oversized(2 * 16 * MIB + 4096),
@@ -222,7 +235,7 @@ const KINDS: readonly Kind[] = [
       const done = visibleResults(ground.output);
       const inputs = join(epochOf(ground), 'inputs');
       const stored = readdirSync(inputs, { recursive: true, withFileTypes: true })
-        .filter((entry) => entry.isFile() && !done.includes(entry.name))
+        .filter((entry) => entry.isFile() && !done.some((id) => entry.parentPath.includes(id)))
         .map((entry) => join(entry.parentPath, entry.name));
       return stored.toSorted()[0] as string;
     },
@@ -285,11 +298,12 @@ const checkKind = async (t: TestContext, kind: Kind, template: Ground): Promise<
 
 test('damaged records', { concurrency: 3 }, async (t) => {
   const template = makeGround(t, ITEMS);
-  await makeStoppedJob(t, template);
+  const stored = makeGround(t, ITEMS);
+  await Promise.all([makeStoppedJob(t, template), makeStoppedJob(t, stored, true)]);
   await Promise.all(
     KINDS.map((kind) =>
       t.test(`${kind.name}: ${Object.keys(kind.mutations).join(', ')}`, (each) =>
-        checkKind(each, kind, template),
+        checkKind(each, kind, kind.name === 'a stored input' ? stored : template),
       ),
     ),
   );
@@ -330,7 +344,14 @@ const makeCommitting = async (t: TestContext): Promise<{ ground: Ground; sealed:
   makePlaces(ground);
   const results = join(ground.output, 'results');
   writeFileSync(results, 'in the way');
-  assertRefused(await master(t, ground).ended, 'E_DIRECTORY', results, /is not a directory/);
+  // Too long for the ledger to hold.
+  const command = ['sh', '-c', 'echo >>"$0"; seq 5000', join(ground.path, 'ran')];
+  assertRefused(
+    await master(t, ground, { command }).ended,
+    'E_DIRECTORY',
+    results,
+    /is not a directory/,
+  );
   rmSync(results);
   const stage = join(ground.output, '.flockstep-stage');
   const fan = onlyNameIn(stage, ([first]) => first);
@@ -364,14 +385,21 @@ for (const where of ['sealed', 'published'] as const)
           index > 0 && !isLong
             ? [await masterHere(copy, words)]
             : await allEnded(masters(t, copy, words));
+        // A copy that is no whole result is replaced without a word.
+        if (
+          where === 'published' &&
+          /^(truncated|a flipped byte|empty|a duplicate key)$/.test(name)
+        ) {
+          for (const { status, stderr } of ends) assert.equal(status, 0, stderr);
+          return assert.deepEqual(readFileSync(copied), whole);
+        }
         assertNamed(ends, copied, name);
         if (index > 1) return;
-        if (where === 'sealed' || index === 0) putBack(copied, good);
-        else renameSync(copied, join(copy.path, 'away'));
+        putBack(copied, good);
         assertComplete(await master(t, copy, { ...words, size: 1 }).ended, copy.output, 1);
         const result = join(copy.output, 'results', item.slice(0, 2), `${item}.json`);
         assert.deepEqual(readFileSync(result), whole, 'what was sealed is what is published');
       }),
     );
-    assert.equal(ground.executions().length, 1);
+    assert.equal(readFileSync(join(ground.path, 'ran'), 'utf8'), '\n');
   });

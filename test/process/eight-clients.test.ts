@@ -2,7 +2,8 @@
  * Masters that are a client each, by a mount of their own: they prove the lock, do items, wait, lose one of them
  * and end. Each mount counts what it is asked, so this is also what a job costs a file server (docs/file-server.md).
  *
- * Counts are of requests, not of time; the rooms that are left are for a busy machine.
+ * Counts are of requests, not of time; the rooms that are left are for a busy machine. The long form has the
+ * default settings, renewals included, and gives the figures of that page.
  */
 import assert from 'node:assert/strict';
 import {
@@ -23,6 +24,7 @@ import { paceFor } from '../../src/protocol/pace.ts';
 import { bindfsMissing } from '../support/mounts.ts';
 import {
   cliArgv,
+  isLong,
   publishedResults,
   reportOf,
   start,
@@ -30,16 +32,21 @@ import {
   type Started,
 } from './targets/support.ts';
 
-const TTL_S = 8;
+const SIZES = isLong ? [3, 8, 16] : [3, 8];
+const TTL_S = isLong ? 30 : 8;
+const RENEW_S = isLong ? 60 : 0;
 const BEAT_S = paceFor(1000 * TTL_S, false).beatMs / 1000;
-const ITEMS_EACH = 10;
+const ITEMS_EACH = isLong ? 500 : 20;
+/** The end of a bag is not what an item costs. */
+const COUNTED_PART = 0.9;
+const WAIT_MS = isLong ? 600_000 : 60_000;
 /** Masters whose commands run look ever less often. */
-const SETTLE_MS = 4_000;
-const WINDOW_MS = 4_000;
+const SETTLE_MS = isLong ? 30_000 : 4_000;
+const WINDOW_MS = isLong ? 600_000 : 4_000;
 
-/** Of an idle master in a heartbeat, and of an item: usual are 24, and 70 to 100. */
-const IDLE_MAX = 45;
-const ITEM_MAX = 250;
+/** Of an idle master in a heartbeat, and of an item: usual are 24, and 60 to 80 in so short a job; in the long form 40 and 25. */
+const IDLE_MAX = isLong ? 60 : 45;
+const ITEM_MAX = isLong ? 30 : 150;
 /** From three masters to eight: what each asked of each other one would grow by 3.5. */
 const IDLE_GROWTH_MAX = 1.5;
 const ITEM_GROWTH_MAX = 2;
@@ -93,12 +100,37 @@ const startMaster = (context: TestContext, { root, mounts }: Ground, rank: numbe
   const point = mounts[rank]?.point ?? '';
   const options = [
     ...['master', '--create', '--json', '--size', `${mounts.length}`, '--rank', `${rank}`],
-    ...['--workers', '1', '--member-ttl', `${TTL_S}`, '--renew-interval', '0'],
+    ...['--workers', '1', '--member-ttl', `${TTL_S}`, '--renew-interval', `${RENEW_S}`],
     ...['--cluster-timeout', '60', '--run-id', 'clients'],
     ...['--input', join(point, 'in'), '--output', join(point, 'out')],
   ];
   const words = cliArgv([...options, '--', 'sh', '-c', COMMAND, 'sh', root, '{}']);
   return start(context, words, { RANK: `${rank}` });
+};
+
+/** Of all mounts. */
+const countsOf = (mounts: readonly CountingMount[]): Map<string, number> => {
+  const all = new Map<string, number>();
+  for (const mount of mounts)
+    for (const [kind, count] of mount.counts()) all.set(kind, (all.get(kind) ?? 0) + count);
+  return all;
+};
+
+/** Begins to count; the result says the requests since, for each of so many. */
+const counter = (
+  mounts: readonly CountingMount[],
+): ((each: number) => { total: number; text: string }) => {
+  const before = countsOf(mounts);
+  return (each) => {
+    const kinds = [...countsOf(mounts)].map(
+      ([kind, count]) => [kind, (count - (before.get(kind) ?? 0)) / each] as const,
+    );
+    const total = kinds.reduce((sum, [, count]) => sum + count, 0);
+    const told = kinds
+      .filter(([, count]) => count >= 0.05)
+      .map(([kind, count]) => `${kind} ${count.toFixed(1)}`);
+    return { total, text: `${total.toFixed(1)} (${told.join(', ')})` };
+  };
 };
 
 const story = async (context: TestContext, ground: Ground, size: number): Promise<Cost> => {
@@ -113,19 +145,29 @@ const story = async (context: TestContext, ground: Ground, size: number): Promis
     mounts.push(mount);
   }
   for (let rank = 0; rank < size; rank += 1) masters.push(startMaster(context, ground, rank));
-  const requests = (): number => mounts.reduce((sum, mount) => sum + mount.count(), 0);
 
-  await waitUntil(() => begun(root).length === size, `a command of each of ${size} masters`);
+  await waitUntil(
+    () => begun(root).length === size,
+    `a command of each of ${size} masters`,
+    WAIT_MS,
+  );
   await delay(SETTLE_MS);
-  const from = { atMs: performance.now(), requests: requests() };
+  const [all, others] = [counter(mounts), counter(mounts.slice(1))];
+  const fromMs = performance.now();
   await delay(WINDOW_MS);
-  const beats = (performance.now() - from.atMs) / 1000 / BEAT_S;
-  const idle = (requests() - from.requests) / beats / size;
+  const seconds = (performance.now() - fromMs) / 1000;
+  const mean = all(seconds * size).total;
+  const idle = mean * BEAT_S;
+  context.diagnostic(
+    `${size} idle masters, a second: mean ${mean.toFixed(1)}, each but root ${others(seconds * (size - 1)).text}`,
+  );
 
-  const before = requests();
+  const items = counter(mounts);
   writeFileSync(join(root, 'go'), '');
+  await waitUntil(() => begun(root).length > COUNTED_PART * quick, 'most items', WAIT_MS);
+  const { total: item, text } = items(begun(root).length - size);
+  context.diagnostic(`${size} masters, an item: ${text}`);
   await waitUntil(() => begun(root).length > quick, `all items of ${size} masters`);
-  const item = (requests() - before) / (quick + 1 - size);
 
   const longs = (): number[] =>
     begun(root)
@@ -152,11 +194,7 @@ const costOf = async (context: TestContext, size: number): Promise<Cost> => {
   const root = mkdtempSync(join(tmpdir(), 'flockstep-clients-'));
   const ground: Ground = { root, mounts: [], masters: [] };
   try {
-    const cost = await story(context, ground, size);
-    context.diagnostic(
-      `${size} clients: ${cost.idle.toFixed(1)} requests in a heartbeat of an idle master, ${cost.item.toFixed(1)} for an item`,
-    );
-    return cost;
+    return await story(context, ground, size);
   } finally {
     await clear(ground);
   }
@@ -167,7 +205,7 @@ test(
   { skip: bindfsMissing },
   async (context) => {
     // At once, since both wait most of the time. Where one fails the other one still ends, and is cleared.
-    const ends = await Promise.allSettled([3, 8].map((size) => costOf(context, size)));
+    const ends = await Promise.allSettled(SIZES.map((size) => costOf(context, size)));
     const costs = ends.map((end) => {
       if (end.status === 'rejected') throw end.reason;
       return end.value;

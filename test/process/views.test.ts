@@ -141,7 +141,8 @@ for (const victim of [0, 2])
     context.diagnostic(
       `TTL ${TTL_S * 1000} ms: next view after ${Math.round(detectedMs)} ms, qualified after ${Math.round(takenMs)} ms`,
     );
-    assert.ok(detectedMs >= TTL_S * 900, 'nobody is dropped before the TTL');
+    // Its process is gone from this host (P-172): 3 s after its last heartbeat.
+    assert.ok(detectedMs >= 2_400, `dropped after ${detectedMs} ms`);
     assert.ok(takenMs <= TTL_S * 1000 + 20_000, `taken over after ${takenMs} ms`);
   });
 
@@ -155,7 +156,7 @@ test('a master that sleeps for less than the TTL goes on', async (context) => {
   const ends = await allOf(masters);
   assertDone(ends);
   assert.equal(reportOf(at(ends, 0)).view, 1, 'the view did not change');
-  assert.ok(startsOf(job).every(({ token }) => token === 1));
+  assert.equal(startsOf(job).length, job.items, 'nothing ran twice');
   assertComplete(job);
 });
 

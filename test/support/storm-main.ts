@@ -3,7 +3,7 @@
  * one follows each promise. A seed that fails is told, with what it was, and the others go on.
  *
  *   node dist/test/support/storm-main.js [--first 1] [--count 1000] [--weather honest,late,shards,all]
- *     [--until-failure]
+ *     [--masters 3-12] [--until-failure]
  *
  * `late`: clients show what is rewritten in place late, so that registers travel under fresh names; in as
  * many seeds as `honest`. `shards`, `all`: from the middle on these locks lie, and nothing is proved again; in the half of the
@@ -14,7 +14,7 @@ import { messageOf } from '../../src/errors.ts';
 import { describeTally, lieOf, newTally, strike } from './storm-run.ts';
 
 const WEATHERS = ['honest', 'late', 'shards', 'all'];
-const USAGE = `usage: storm-main [--first 1] [--count 1000] [--weather ${WEATHERS.join(',')}] [--until-failure]`;
+const USAGE = `usage: storm-main [--first 1] [--count 1000] [--weather ${WEATHERS.join(',')}] [--masters 3-12] [--until-failure]`;
 
 const wordsGiven = () => {
   try {
@@ -23,6 +23,7 @@ const wordsGiven = () => {
         first: { type: 'string', default: '1' },
         count: { type: 'string', default: '1000' },
         weather: { type: 'string', default: WEATHERS.join(',') },
+        masters: { type: 'string', default: '8' },
         'until-failure': { type: 'boolean', default: false },
         help: { type: 'boolean', short: 'h', default: false },
       },
@@ -41,7 +42,8 @@ if (values.help) {
 const first = Number(values.first);
 const count = Number(values.count);
 const weathers = values.weather.split(',');
-const isKnown = weathers.every((each) => WEATHERS.includes(each));
+const [fewest = 0, most = fewest] = values.masters.split('-').map(Number);
+const isKnown = fewest >= 1 && most >= fewest && weathers.every((each) => WEATHERS.includes(each));
 if (!Number.isSafeInteger(first) || !Number.isSafeInteger(count) || count < 1 || !isKnown) {
   console.error(USAGE);
   process.exit(2);
@@ -59,7 +61,8 @@ for (const weather of weathers) {
     if (seed % 25 === 0) console.error(`${weather}: at seed ${seed}`);
     try {
       const lie = isHonest ? null : lieOf(seed, weather === 'all');
-      await strike(seed, tally, lie, weather === 'late' ? 'rewrites-late' : 'drawn');
+      const masters = fewest + (seed % (most - fewest + 1));
+      await strike(seed, tally, lie, weather === 'late' ? 'rewrites-late' : 'drawn', masters);
     } catch (error) {
       failures += 1;
       console.log(`${weather} seed ${seed}: ${messageOf(error)}`);

@@ -188,6 +188,7 @@ export const strike = async (
   tally: Tally,
   lie: Lie | null,
   medium: 'drawn' | 'rewrites-late' = 'drawn',
+  masters = MASTERS,
 ): Promise<void> => {
   const isLate = medium === 'rewrites-late';
   const random = new SeededRandom(`storm ${seed} ${JSON.stringify(lie)}${isLate ? ' late' : ''}`);
@@ -211,8 +212,8 @@ export const strike = async (
     const durations = new SeededRandom(`durations ${seed}`);
     const storm = new Storm(world, { depth: DEPTH, options, durations });
     const sky = { storm, random, clients };
-    for (let rank = 0; rank < MASTERS; rank += 1)
-      storm.start({ size: MASTERS, rank }, { client: rank % clients });
+    for (let rank = 0; rank < masters; rank += 1)
+      storm.start({ size: masters, rank }, { client: rank % clients });
     const lieAtMs = lie === null ? Infinity : 4_000;
     for (const { atMs, what } of happenings) {
       if (lie !== null && world.now < lieAtMs && atMs >= lieAtMs) {

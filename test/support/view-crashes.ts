@@ -100,6 +100,8 @@ export class ViewJob {
       const view = viewRecords(this.ground).at(-1);
       const pids = pidsOf(view?.members ?? []);
       if (view === undefined || pids !== wanted) return false;
+      const evidence = `epochs/${view.epoch}/evidence/${view.view}.0.json`;
+      if (!existsSync(`${this.ground.directory}/${evidence}`)) return false;
       return startsIn(this.ground, (who, number) => names.has(who) && number >= view.view) > 0;
     };
     await waitUntil(isSo, `${[...names].join(' ')} to go on: ${what}`, PATIENCE_MS);
@@ -124,7 +126,7 @@ export class ViewJob {
   /** Sets the rule by which `proposer` dies. */
   private arm(proposer: Member, { act, phase }: Strike): void {
     const [call = '', when = '', path = ''] = act.replaceAll('N', `${this.newest + 1}`).split(' ');
-    const isLock = path.endsWith('.lock');
+    const isLock = path.endsWith('.lock') || path.startsWith('/cluster.');
     const effect = isLock ? `delay ${HELD_MS}` : `kill ${phase}`;
     const program = isLock ? '' : 'view-master';
     // A process counts what fits a rule by its text, so no text comes twice.
@@ -184,8 +186,8 @@ export class ViewJob {
     };
     await waitUntil(settled, what, PATIENCE_MS);
     if (proposer.hasEnded) {
-      const { signal: by, stderr } = await proposer.ended;
-      assert.equal(by, 'SIGKILL', `the proposer was killed: ${what} ${stderr}`);
+      const { signal: by, stdout, stderr } = await proposer.ended;
+      assert.equal(by, 'SIGKILL', `the proposer was killed: ${what} ${stdout}${stderr}`);
       return true;
     }
     this.shim.alone(this.rulesOf(proposer), []);
