@@ -86,8 +86,9 @@ const mountOf = async (directory: string, name: string, options: string): Promis
 
 const up = async (directory: string, options: string): Promise<Rig> => {
   networkOfProcesses();
-  // What is removed stays in the trash, and each file takes a chunk.
-  const disk = makeDisk(directory, 768);
+  // What is removed stays in the trash, and each file takes a chunk. Below some 700 MB the master
+  // refuses chunks now and then, and a write waits for seconds.
+  const disk = makeDisk(directory, 1024);
   let master = await startMaster(directory);
   let chunks = startChunkServer(directory, disk.directory);
   const mounts = new Map<string, Daemon>();
