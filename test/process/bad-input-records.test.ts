@@ -239,7 +239,7 @@ const KINDS: readonly Kind[] = [
         .map((entry) => join(entry.parentPath, entry.name));
       return stored.toSorted()[0] as string;
     },
-    away: 'completes',
+    away: null,
   },
   {
     name: 'a shard lock',
