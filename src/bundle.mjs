@@ -16,7 +16,6 @@ const compiled = fileURLToPath(new URL('../dist/src/', import.meta.url));
 const library = fileURLToPath(new URL('../dist/library/', import.meta.url));
 const PROGRAMS = [
   'cli/answer.js',
-  'cli/answer-run.js',
   'fs/lock-process-child.js',
   'fs/doctor/child.js',
   'workers/host.js',

@@ -1,6 +1,10 @@
-/** All commands, in one file once it is built (src/bundle.mjs); each is set up when it is asked for. */
-import { answering, type Answer } from './answering.ts';
-import type { Parsed } from './parse.ts';
+/**
+ * Does what the words say: a command, its help, or why they say nothing. One file with all commands once it
+ * is built (src/bundle.mjs); each is set up when it is asked for.
+ */
+import { exitWith } from './guard.ts';
+import { printData, reportFailure, tolerateClosedPipes } from './output.ts';
+import { parse, type Parsed } from './parse.ts';
 
 const perform = async (parsed: Parsed): Promise<number> => {
   const { values, operands } = parsed;
@@ -72,4 +76,37 @@ const perform = async (parsed: Parsed): Promise<number> => {
   }
 };
 
-export const answer: Answer = answering(perform);
+const codeOf = async (
+  words: readonly string[],
+  version: () => Promise<string>,
+): Promise<number> => {
+  tolerateClosedPipes();
+  try {
+    if (words.length === 0) {
+      const { overview } = await import('./help.ts');
+      process.stderr.write(overview());
+      return 2;
+    }
+    const result = parse(words, process.env);
+    if (result.kind === 'version') {
+      await printData(await version());
+      return 0;
+    }
+    if (result.kind === 'help') {
+      const { helpFor } = await import('./help.ts');
+      await printData(helpFor(result, process.stdout.columns));
+      return 0;
+    }
+    return await perform(result.parsed);
+  } catch (error) {
+    return reportFailure(error);
+  }
+};
+
+/** Ends this process. */
+export const answer = async (
+  words: readonly string[],
+  version: () => Promise<string>,
+): Promise<never> =>
+  // Handles that are still open (a watcher, a timer) must not keep a finished command alive.
+  exitWith(await codeOf(words, version));

@@ -15,6 +15,4 @@ const version = async (): Promise<string> => {
 const words = process.argv.slice(2);
 if (words.length === 1 && /^(--version|-V)$/.test(words[0] ?? ''))
   process.stdout.write(await version());
-else if (/^(run|master)$/.test(words[0] ?? ''))
-  await (await import('./answer-run.ts')).answer(words, version);
 else await (await import('./answer.ts')).answer(words, version);

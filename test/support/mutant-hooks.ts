@@ -9,7 +9,7 @@ export const initialize = (given: readonly Edit[]): void => {
 };
 
 /** Files that hold many modules of a master (src/bundle.mjs), with quotes and indentation of their own. */
-const BUNDLE = /\/dist\/src\/cli\/answer(-run)?\.js$/;
+const BUNDLE = /\/dist\/src\/cli\/answer\.js$/;
 
 const patternOf = (find: string): RegExp => {
   const text = find.replaceAll(/[$()*+.?[\\\]^{|}]/g, String.raw`\$&`);
