@@ -78,6 +78,7 @@ export class Term implements Reliance {
               life.state.stage === 'working' &&
               this.proving.renewal?.inFlight !== true,
             mayComeAlong: () => this.loop?.mayJoin === true,
+            isRenewing: () => this.proving.renewal?.inFlight === true,
             past: life.past,
           });
     this.bell = new RootBell(membership.ports.directory, membership.view, membership.incarnation);

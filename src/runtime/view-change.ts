@@ -49,6 +49,8 @@ export interface ViewChangeContext {
   readonly mayJoin: () => boolean;
   /** They may come along with a change that has to be anyway. */
   readonly mayComeAlong: () => boolean;
+  /** A renewal is under way: it ends by its deadline, and may end the job. */
+  readonly isRenewing: () => boolean;
   /** Whom no view takes in again. */
   readonly past: PastMembers;
 }
@@ -98,7 +100,7 @@ export class ViewChange {
       this.sinceMs = null;
       return false;
     }
-    const requalify = this.requalify(now, members);
+    const requalify = this.requalify(now, members) && !this.context.isRenewing();
     const isUrgent = requalify || members.some(({ state }) => state === 'lost');
     const joiners = await this.joiners(now, members, isUrgent);
     const change = neededChange({ view, members, joiners, requalify });
