@@ -51,6 +51,15 @@ const EXPIRED: unique symbol = Symbol('expired');
 /** Turns of the microtask queue that an operation which waits for nothing may take. */
 const IMMEDIATE_TURNS = 32;
 
+/** The end of a wait is a sleep of its own: a master that was stopped meanwhile has not waited at all. */
+const LAST_WAIT_MS_MAX = 1_000;
+
+const waitAwake = async (clock: Clock, ms: number, signal: AbortSignal): Promise<void> => {
+  const lastMs = Math.min(LAST_WAIT_MS_MAX, ms / 2);
+  await clock.sleep(ms - lastMs, signal);
+  if (!signal.aborted) await clock.sleep(lastMs, signal);
+};
+
 /**
  * `untilMs` is on the monotonic clock. An operation has a moment even if it has passed already. One
  * that waits for nothing, as most on tiny local files, ends before a timer would be worth its cost.
@@ -70,7 +79,7 @@ export const boundedBy =
     const timer = new AbortController();
     try {
       const remainingMs = Math.max(1, untilMs - clock.now());
-      const expiry = clock.sleep(remainingMs, timer.signal).then(() => EXPIRED);
+      const expiry = waitAwake(clock, remainingMs, timer.signal).then(() => EXPIRED);
       const first = await Promise.race([running, expiry]);
       if (first !== EXPIRED) return first as Awaited<typeof running>;
       running.then(late, () => undefined).catch(() => undefined);
