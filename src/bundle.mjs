@@ -58,13 +58,20 @@ const nameModules = (program, read) => {
 const BANNER = `import { readFileSync as readProgram } from 'node:fs';
 (${nameModules.toString()})(import.meta.url, readProgram);`;
 
+/** One character beyond ASCII makes Node decode the whole file slowly, and keep two bytes for each. */
+const inAscii = (text) =>
+  text.replaceAll(
+    /[\u0080-\uffff]/g,
+    (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`,
+  );
+
 const loadModules = (building, directory) =>
   building.onLoad({ filter: /\/dist\/src\/.*\.js$/ }, async ({ path }) => {
     const text = await readFile(path, 'utf8');
     if (path.includes('/generated/')) return { contents: await compiledLate(path, text) };
     // Programs and data are found beside the module that names them.
     const own = `new URL('${relative(directory, path)}', import.meta.url).href`;
-    return { contents: text.replaceAll('import.meta.url', own) };
+    return { contents: inAscii(text).replaceAll('import.meta.url', own) };
   });
 
 const COMMON = {

@@ -13,10 +13,12 @@ import { Agent } from '../agent/agent.ts';
 import { LineCutter, type AgentMessage } from '../agent/messages.ts';
 import { FlockstepError, type ErrorCode } from '../errors.ts';
 import { RealClock } from '../fs/clock.ts';
+import { openHost } from '../host.ts';
 import { reportOf } from '../observe/report.ts';
 import { jsonText } from '../observe/text.ts';
 import { silentLog } from '../ports/log.ts';
 import { PROBE_TIMEOUT_MS_DEFAULT } from '../protocol/limits.ts';
+import { runMaster } from '../runtime/master.ts';
 import { placementOf } from './launcher.ts';
 import { Notes } from './notes.ts';
 import { errorLine, printWords } from './output.ts';
@@ -81,8 +83,6 @@ const readLines = (agent: Agent, output: Output, gone: () => void): void => {
 const openAndRun =
   (settings: Settings, log: typeof silentLog): ConstructorParameters<typeof Agent>[0]['run'] =>
   async (pool, control) => {
-    const { openHost } = await import('../host.ts');
-    const { runMaster } = await import('../runtime/master.ts');
     const { dir, output, input, create, maxItemBytes, clusterKey, callJournal } = settings;
     const places = {
       dir,

@@ -1,78 +1,63 @@
 /**
  * Does what the words say: a command, its help, or why they say nothing. One file with all commands once it
- * is built (src/bundle.mjs); each is set up when it is asked for.
+ * is built (src/bundle.mjs). No module of it is imported late: Node would parse that module, and all below it, twice.
  */
+import { agent } from './agent.ts';
+import { completion } from './completion.ts';
+import { doctor } from './doctor.ts';
+import { explain } from './explain.ts';
+import { gc } from './gc.ts';
 import { exitWith } from './guard.ts';
+import { helpFor, overview } from './help.ts';
+import { inspectFiles } from './inspect.ts';
+import { leases } from './leases.ts';
+import { logs } from './logs.ts';
 import { printData, reportFailure, tolerateClosedPipes } from './output.ts';
 import { parse, type Parsed } from './parse.ts';
+import { qualify } from './qualify.ts';
+import { report } from './report.ts';
+import { results } from './results.ts';
+import { runOrMaster } from './run.ts';
+import { status } from './status.ts';
+import { top } from './top.ts';
+import { verify } from './verify.ts';
+import { why } from './why.ts';
 
 const perform = async (parsed: Parsed): Promise<number> => {
   const { values, operands } = parsed;
   switch (parsed.command.name) {
-    case 'explain': {
-      const { explain } = await import('./explain.ts');
+    case 'explain':
       return explain(operands[0], values.json ?? false);
-    }
-    case 'completion': {
-      const { completion } = await import('./completion.ts');
+    case 'completion':
       return completion(operands[0]);
-    }
-    case 'qualify': {
-      const { qualify } = await import('./qualify.ts');
+    case 'qualify':
       return qualify(parsed);
-    }
-    case 'doctor': {
-      const { doctor } = await import('./doctor.ts');
+    case 'doctor':
       return doctor(operands[0] ?? '', parsed);
-    }
-    case 'verify': {
-      const { verify } = await import('./verify.ts');
+    case 'verify':
       return verify(parsed);
-    }
-    case 'inspect': {
-      const { inspectFiles } = await import('./inspect.ts');
+    case 'inspect':
       return inspectFiles(parsed);
-    }
-    case 'logs': {
-      const { logs } = await import('./logs.ts');
+    case 'logs':
       return logs(parsed);
-    }
-    case 'results': {
-      const { results } = await import('./results.ts');
+    case 'results':
       return results(parsed);
-    }
-    case 'report': {
-      const { report } = await import('./report.ts');
+    case 'report':
       return report(parsed);
-    }
-    case 'status': {
-      const { status } = await import('./status.ts');
+    case 'status':
       return status(parsed);
-    }
-    case 'top': {
-      const { top } = await import('./top.ts');
+    case 'top':
       return top(parsed);
-    }
-    case 'why': {
-      const { why } = await import('./why.ts');
+    case 'why':
       return why(parsed);
-    }
-    case 'leases': {
-      const { leases } = await import('./leases.ts');
+    case 'leases':
       return leases(parsed);
-    }
-    case 'gc': {
-      const { gc } = await import('./gc.ts');
+    case 'gc':
       return gc(parsed);
-    }
-    case 'agent': {
-      const { agent } = await import('./agent.ts');
+    case 'agent':
       return agent(parsed);
-    }
-    default: {
-      const { runOrMaster } = await import('./run.ts');
+    default:
       return runOrMaster(parsed);
-    }
   }
 };
 
@@ -83,7 +68,6 @@ const codeOf = async (
   tolerateClosedPipes();
   try {
     if (words.length === 0) {
-      const { overview } = await import('./help.ts');
       process.stderr.write(overview());
       return 2;
     }
@@ -93,7 +77,6 @@ const codeOf = async (
       return 0;
     }
     if (result.kind === 'help') {
-      const { helpFor } = await import('./help.ts');
       await printData(helpFor(result, process.stdout.columns));
       return 0;
     }

@@ -1,12 +1,17 @@
 /** `qualify`: only the proof of the lock, from two or more hosts; the record and the words at its end. */
 import { resolve } from 'node:path';
 import { ERRORS, FlockstepError, isFlockstepError, messageOf } from '../errors.ts';
+import { openQualificationHost } from '../host.ts';
 import { Progress, progressMode, wantsColour } from '../observe/progress.ts';
 import { qualificationOf, qualificationText } from '../observe/qualification.ts';
 import { silentLog } from '../ports/log.ts';
 import { PROBE_TIMEOUT_MS_DEFAULT } from '../protocol/limits.ts';
 import type { ControlPorts } from '../runtime/options.ts';
-import type { QualificationOptions, QualificationOutcome } from '../runtime/qualification.ts';
+import {
+  runQualification,
+  type QualificationOptions,
+  type QualificationOutcome,
+} from '../runtime/qualification.ts';
 import { placementOf, type Launched } from './launcher.ts';
 import { printJson, printWords } from './output.ts';
 import type { Parsed } from './parse.ts';
@@ -87,8 +92,6 @@ export const qualify = async (
   const guard = guardEventLoop(silenceMsOf(options.memberTtlMs), 'this master is stuck');
   let outcome: QualificationOutcome;
   try {
-    const { openQualificationHost } = await import('../host.ts');
-    const { runQualification } = await import('../runtime/qualification.ts');
     const { dir, output, create } = settings;
     const probeTimeoutMs = PROBE_TIMEOUT_MS_DEFAULT;
     const host = { dir, output, create, probeTimeoutMs, log: silentLog };

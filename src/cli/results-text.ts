@@ -1,5 +1,4 @@
 /** Results as a table for people, as lines for scripts, as CSV and as JSON Lines. */
-import Papa from 'papaparse';
 import { fit, narrowed, widthOf } from '../observe/columns.ts';
 import { jsonText, paint, printable } from '../observe/text.ts';
 import type { ItemResult } from '../results.ts';
@@ -57,11 +56,13 @@ const ROWS_AT_ONCE = 1000;
  * Cells that a spreadsheet would take for a formula get an apostrophe before them. The byte order mark stands
  * only where it is needed: other programs take it for a part of the first title.
  */
-export const csvText = (
+export const csvText = async (
   results: readonly ItemResult[],
   columns: readonly Column[],
   isTerminal: boolean,
-): string[] => {
+): Promise<string[]> => {
+  // Loaded late: every command shares one file with this one.
+  const { default: Papa } = await import('papaparse');
   const cellOf = (cell: Cell): Cell =>
     isTerminal && typeof cell === 'string' ? printable(cell) : cell;
   const write = (rows: readonly (readonly Cell[])[]): string =>

@@ -104,7 +104,7 @@ export const results = async (parsed: Parsed): Promise<number> => {
     ...{ wanted, isForPeople: !isData },
     recordOf: (result) => records.of(result),
   });
-  if (csv) await print(csvText(found, columns, isTerminal));
+  if (csv) await print(await csvText(found, columns, isTerminal));
   else if (jsonl) await print(jsonLines(found, columns));
   else if (!isTerminal) await print(linesText(found, columns));
   else {

@@ -36,9 +36,9 @@ const NAMES = [
 ];
 const FORMULAS = NAMES.slice(9);
 
-test('CSV comes back through a reader, and no cell is a formula', () => {
+test('CSV comes back through a reader, and no cell is a formula', async () => {
   const results = NAMES.map((name) => result(name));
-  const text = csvText(results, columns(results, 'input,exit'), false).join('');
+  const text = (await csvText(results, columns(results, 'input,exit'), false)).join('');
   assert.ok(text.startsWith('\ufeffinput,exit\r\n'));
   const { data, errors } = Papa.parse<string[]>(text.slice(1).trimEnd());
   assert.deepEqual(errors, []);
@@ -48,7 +48,7 @@ test('CSV comes back through a reader, and no cell is a formula', () => {
     NAMES.map((name) => (FORMULAS.includes(name) ? `'${name}` : name)),
   );
   const plain = [result('plain')];
-  const marked = csvText(plain, columns(plain), false).join('');
+  const marked = (await csvText(plain, columns(plain), false)).join('');
   assert.ok(marked.startsWith('input,'), 'no mark where there is no need');
 });
 
