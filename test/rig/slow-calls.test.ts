@@ -61,7 +61,7 @@ test('a call that does not return in time is noted, on the event loop and on a t
   );
   assert.equal(notes.length, 2, notes.join('; '));
   assert.match(notes[0] ?? '', /openSync pipe took \d+ ms/);
-  assert.match(notes[1] ?? '', /read \d+ took \d+ ms/);
+  assert.match(notes[1] ?? '', /read \S+pipe took \d+ ms/);
 });
 
 test('a call of fs.promises or of one of its handles that does not return in time is noted', (context) => {
@@ -75,7 +75,7 @@ test('a call of fs.promises or of one of its handles that does not return in tim
   );
   assert.equal(notes.length, 2, notes.join('; '));
   assert.match(notes[0] ?? '', /promises\.open pipe took \d+ ms/);
-  assert.match(notes[1] ?? '', /handle\.read \d+ took \d+ ms/);
+  assert.match(notes[1] ?? '', /handle\.read \S+pipe took \d+ ms/);
 });
 
 const module = (path: string): string =>
@@ -100,7 +100,7 @@ describe('helpers of a master are watched too', { skip: shimMissing }, () => {
     );
     assert.equal(notes.length, 2, notes.join('; '));
     assert.match(notes[0] ?? '', /openSync \S+locks\/one took \d+ ms/);
-    assert.match(notes[1] ?? '', /flock \d+ took \d+ ms/);
+    assert.match(notes[1] ?? '', /flock \S+locks\/one took \d+ ms/);
   });
 });
 

@@ -54,19 +54,22 @@ const noteFound = (path: string): void => {
     note(`${path} was looked up ${miss.count} times within ${Math.round(waitedMs)} ms`);
 };
 
-const isNameless = (descriptor: number): boolean => {
+/** Of a descriptor its file. */
+const nameOf = (target: unknown): string => {
   try {
-    return /^(pipe|socket|anon_inode):|^\/dev\//.test(readLink(`/proc/self/fd/${descriptor}`));
+    return typeof target === 'number' ? readLink(`/proc/self/fd/${target}`) : String(target);
   } catch {
     // Closed meanwhile.
-    return false;
+    return String(target);
   }
 };
 
 const noteTime = (name: string, target: unknown, fromMs: number): void => {
   const tookMs = performance.now() - fromMs;
-  if (tookMs >= waitMs && !(typeof target === 'number' && isNameless(target)))
-    note(`${name} ${String(target)} took ${Math.round(tookMs)} ms`);
+  if (tookMs < waitMs) return;
+  const file = nameOf(target);
+  if (typeof target !== 'number' || !/^(pipe|socket|anon_inode):|^\/dev\//.test(file))
+    note(`${name} ${file} took ${Math.round(tookMs)} ms`);
 };
 
 type Call = (target: unknown, ...rest: unknown[]) => unknown;
