@@ -30,7 +30,8 @@ import {
   unlinkIfPresent,
   writeNewFile,
 } from './durable.ts';
-import { keepsOwnTime } from './mount.ts';
+import { HeldFolder } from './held-folder.ts';
+import { keepsOwnTime, mountOf } from './mount.ts';
 import { Medium, type SyncMode } from './medium.ts';
 import { hostPathOf } from './paths.ts';
 import { createOnceAt } from './publish.ts';
@@ -59,6 +60,8 @@ export class RealDirectory implements SharedDirectory {
   readonly #appender = new Appender();
   readonly #directorySync = new DirectorySync();
   readonly #durableDirectories = new Set<string>();
+  /** Held as long as this process has a register there: an observer keeps no mount busy. */
+  readonly #registers = new HeldFolder();
   #ownTime: boolean | null = null;
 
   constructor(root: string, options: RealDirectoryOptions = {}) {
@@ -71,7 +74,9 @@ export class RealDirectory implements SharedDirectory {
     const hostPath = hostPathOf(this.root, path);
     if (!path.startsWith(REGISTERS)) return readRegularFile(hostPath, maxBytes, known);
     const startedMs = performance.now();
-    const bytes = readRegularFile(hostPath, maxBytes, known);
+    const bytes =
+      this.#registers.read(path.slice(REGISTERS.length), maxBytes, known) ??
+      readRegularFile(hostPath, maxBytes, known);
     if (bytes !== null) this.medium.noteRead(performance.now() - startedMs);
     return bytes;
   }
@@ -107,7 +112,16 @@ export class RealDirectory implements SharedDirectory {
 
   createRegister(path: SharedPath, capacity: number): RegisterWriter {
     const hostPath = hostPathOf(this.root, path);
-    return createRegisterFile(hostPath, { capacity, syncMode: this.#syncMode });
+    const file = createRegisterFile(hostPath, { capacity, syncMode: this.#syncMode });
+    if (!path.startsWith(REGISTERS) || !mountOf(this.root).type.startsWith('fuse')) return file;
+    this.#registers.hold(this.hostPath(layout.registers));
+    return {
+      write: (line, sequence) => file.write(line, sequence),
+      close: () => {
+        this.#registers.release();
+        file.close();
+      },
+    };
   }
 
   createTrail(path: SharedPath): TrailWriter {

@@ -56,24 +56,24 @@ const pollUntil = async <T>(
   look: () => T | null,
   prepare?: () => Promise<void>,
 ): Promise<T | null> => {
-  const { clock, wakeup, napShare } = context;
+  const { clock, wakeup, napShare, crowdMs = 0 } = context;
   const beganMs = clock.now();
+  const nap = (share: number): Promise<void> => {
+    const now = clock.now();
+    const leftMs = deadlineMs - now;
+    const bounds = { leastMs: Math.max(crowdMs, leftMs * share), mostMs: leftMs };
+    return wakeup.idle(now + nextLookMs(now - beganMs, bounds));
+  };
+  // The others nap too, so a look right after the own word would find nothing.
+  if (napShare !== undefined) await nap(napShare);
   for (let attempt = 0; ; attempt++) {
     await prepare?.();
     const found = look();
     if (found !== null) return found;
     if (clock.now() >= deadlineMs) return null;
-    const { crowdMs = 0 } = context;
-    if (napShare === undefined && crowdMs > 0)
-      await wakeup.idle(Math.min(deadlineMs, clock.now() + crowdMs));
-    else if (napShare === undefined) await wakeup.wait(deadlineMs, attempt);
-    else {
-      const now = clock.now();
-      const leftMs = deadlineMs - now;
-      const bounds = { leastMs: Math.max(crowdMs, leftMs * napShare), mostMs: leftMs };
-      const pauseMs = nextLookMs(now - beganMs, bounds);
-      await wakeup.idle(now + pauseMs);
-    }
+    if (napShare !== undefined) await nap(napShare);
+    else if (crowdMs > 0) await wakeup.idle(Math.min(deadlineMs, clock.now() + crowdMs));
+    else await wakeup.wait(deadlineMs, attempt);
   }
 };
 

@@ -122,14 +122,18 @@ export class LitmusDescriptors {
 
   /**
    * Opens a lock file by its name: with exactly the record in it, and the same one as before, which was in
-   * this generation already or in an earlier one.
+   * this generation already or in an earlier one. A later generation reads the record only when it opens the
+   * file again at its end, as each holder does.
    */
   async openLock(anchor: DirectoryAnchor, file: number, isAgain = false): Promise<LockDescriptor> {
     const { clock, epoch, view } = this.#sources;
     const name = layout.clusterLock(view, file);
     const before = this.#proved.locks.get(name);
+    const open = (): Promise<LockDescriptor> =>
+      this.#opened('opening the cluster lock', () => anchor.openLock(name));
+    const isRead = before === undefined || isAgain;
     const opening = (): Promise<LockDescriptor> =>
-      forMoments(clock, () => this.#openVerified(anchor, name));
+      forMoments(clock, isRead ? async () => this.#verified(await open()) : open);
     if (before === undefined) {
       const lock = await this.#patiently(layout.state(epoch), opening);
       this.#proved.locks.set(name, lock.identity);
@@ -144,8 +148,7 @@ export class LitmusDescriptors {
     throw new FlockstepError('E_LOCK', isAgain ? LOCK_FAILURES.path : LOCK_FAILURES.pathBetween);
   }
 
-  async #openVerified(anchor: DirectoryAnchor, name: string): Promise<LockDescriptor> {
-    const descriptor = await this.#opened('opening the cluster lock', () => anchor.openLock(name));
+  async #verified(descriptor: LockDescriptor): Promise<LockDescriptor> {
     const content = await this.#bounded('reading the cluster lock', () => descriptor.read());
     if (Buffer.compare(content, this.#record) === 0) return descriptor;
     await this.close(descriptor);

@@ -1,7 +1,7 @@
 /**
  * What a master of a view looks out for: a peer that failed or vanished, an abort record, a newer
- * view. Checked in every turn of the main loop; names in directories once a second, or at once when
- * a peer speaks of a newer view.
+ * view. Checked in every turn of the main loop; names in directories at once when a peer speaks of a
+ * newer view, once a second while root is silent, and else by root alone.
  *
  * Guarantee: silence is judged on this master's own monotonic clock, and its own stalls restart it.
  */
@@ -75,7 +75,8 @@ export class Watch {
     const isTold = peers.ranks.some((rank) => (peers.get(rank).frame?.view ?? 0) > view.view);
     // Root hears of everything from the registers, and the others from root as long as it moves.
     const isCalm = !opening && (peers.root?.stillForMs(now) ?? 0) < 2 * beatMs;
-    const listingMs = isCalm ? options.memberTtlMs : LISTING_MS;
+    const calmMs = peers.root === null ? options.memberTtlMs : Number.POSITIVE_INFINITY;
+    const listingMs = isCalm ? calmMs : LISTING_MS;
     if (isTold || now - this.listedAtMs >= listingMs) {
       this.listedAtMs = now;
       const next = await this.newerView();

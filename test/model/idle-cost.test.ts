@@ -90,7 +90,7 @@ for (const size of SIZES)
       const about = `master ${rank} of ${size}: ${JSON.stringify(rate)}, expected ${reads} reads`;
       assert.ok(rate.registerWrites > 0.7 * writes && rate.registerWrites <= 1.3 * writes, about);
       assert.ok(rate.registerReads > 0.7 * reads && rate.registerReads <= 1.3 * reads, about);
-      assert.ok(rate.looks <= (rank === 0 ? 3 : 0.2), about);
+      assert.ok(rate.looks <= (rank === 0 ? 3 : 0), about);
       assert.equal(rate.changes, 0, about);
     }
   });

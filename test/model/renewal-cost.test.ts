@@ -4,7 +4,7 @@
  *
  *   peer:      register writes = phases, reads of news <= 2 phases
  *   root:      register writes = phases + the request, reads <= 2 phases x (M - 1)
- *   lock calls: 4 H + 11 on every master at most (here M = H): each lock is opened, read, tried and closed
+ *   lock calls: 3 H + 11 on every master at most (here M = H): each lock is opened, tried and closed
  *   nonce files: at most 9 calls, whatever M and H
  *
  * A wait polls: reads are counted as those that yielded something new, which is what a file system
@@ -199,12 +199,12 @@ test('a generation costs root O(M) and a peer O(1) calls per phase', async (cont
     for (const peer of peers) {
       within(peer.registerWrites, phases, SLACK);
       within(peer.registerReads, phases, phases + SLACK);
-      within(peer.locks, 4 * size + 8, 3);
+      within(peer.locks, 3 * size + 8, 3);
       within(peer.litmusFiles, 7, 2);
     }
     within(root.registerWrites, phases, SLACK);
     within(root.registerReads, phases * (size - 1), (phases + SLACK) * (size - 1));
-    within(root.locks, 4 * size + 8, 3);
+    within(root.locks, 3 * size + 8, 3);
     within(root.litmusFiles, 8, 2);
   }
   for (const line of lines) context.diagnostic(line);

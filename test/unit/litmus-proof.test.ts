@@ -3,6 +3,8 @@ import { test } from 'node:test';
 import { lockRecord, proofTranscript } from '../../src/protocol/digest.ts';
 import { PHASE_NAMES } from '../../src/protocol/litmus.ts';
 import { layout } from '../../src/protocol/layout.ts';
+import type { QualificationInput } from '../../src/runtime/litmus.ts';
+import { noFiles } from '../../src/runtime/litmus-descriptors.ts';
 import { Disk, EPOCH, LOCK_PATH, runGeneration, VirtualClock } from './support/litmus-world.ts';
 
 test('every client holds and every master observes exclusion', async () => {
@@ -324,6 +326,23 @@ test('a replaced state root and an unlinked lock file fail the namespace closure
       assert.equal(result.identityChecks, 0);
     }
     assert.equal(disk.openDescriptors, 0);
+  }
+});
+
+test('P-44: a lock file that was rewritten between two generations fails the second', async () => {
+  for (const file of [0, 1, 2]) {
+    const disk = new Disk();
+    const masters = ['a', 'b', 'c'].map((client) => {
+      const proved = noFiles();
+      return { client, overrides: (input: QualificationInput) => ({ ...input, proved }) };
+    });
+    const first = await runGeneration({ masters, disk });
+    assert.ok(first.results.every(({ verified }) => verified));
+    const inode = disk.files.get(`${layout.state(EPOCH)}/${layout.clusterLock(1, file)}`);
+    assert.ok(inode);
+    inode.content = Buffer.from('rewritten');
+    const { results } = await runGeneration({ masters, disk, generation: 1n });
+    for (const { error } of results) assert.match(error, /cluster lock record identity mismatch/);
   }
 });
 
