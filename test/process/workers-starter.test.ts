@@ -170,7 +170,8 @@ test('the processor time of commands counts for whoever waits for the master', a
   // Field cutime, in hundredths of a second.
   const counted = (): number =>
     Number(readFileSync('/proc/self/stat', 'latin1').split(') ')[1]?.split(' ')[13]);
-  const bench = await startPool(t, { startBy: 'starter' });
+  // No log: while a log is closed, the starter is mostly collected by chance.
+  const bench = await startPool(t, { startBy: 'starter', logPath: '/dev/null/none' });
   const before = counted();
   await bench.run(shell('ulimit -c 0; ulimit -t 1; while :; do :; done'));
   await bench.pool.shutdown({ seed: SEED, graceMs: 10_000 });
