@@ -80,6 +80,8 @@ const itemsMethod = ({ rounds }: ItemsPart): string =>
     '- Processor ms: processor time for an item, of all processes, the command included.',
     `- The start and the end of a run are taken off: a run of ${FEW} items shows them.`,
     '- Syncs (`fsync`, `fdatasync`, `syncfs`), files that stay and requests are for an item. Requests are what the kernel asks a file system that is mounted through FUSE, as it would ask a file server, those of the command included.',
+    '- What flockstep needs beyond `xargs` is spread over three processes: the master hashes each input and writes its lease and result, the worker host captures the output, and a starter starts the command. No single step has a large part of it. In short runs Node still compiles the code of each master, so more masters on one host cost more: use one, with more workers.',
+    '- The start and the end of a job take some 130 syncs besides, for its directories and for the probes of the file system.',
   ].join('\n');
 
 const IDLE_METHOD =
