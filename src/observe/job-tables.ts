@@ -52,7 +52,8 @@ export const isIdle = ({ busy, silent }: HostRow): boolean => busy === 0 && sile
 export const SORTS = ['host', 'busy', 'done', 'failed', 'seen', 'slowest'] as const;
 export type Sort = (typeof SORTS)[number];
 
-const byName = new Intl.Collator('en', { numeric: true });
+/** Made when it is needed: that takes 8 ms, and every command loads this file. */
+let byName: Intl.Collator | undefined;
 const NUMBERS: Readonly<Record<Exclude<Sort, 'host'>, (row: HostRow) => number>> = {
   busy: ({ busy }) => busy,
   done: ({ done }) => done,
@@ -65,6 +66,7 @@ const NUMBERS: Readonly<Record<Exclude<Sort, 'host'>, (row: HostRow) => number>>
 export const sorted = (rows: readonly HostRow[], sort: Sort): HostRow[] =>
   rows.toSorted((a, b) => {
     const difference = sort === 'host' ? 0 : NUMBERS[sort](b) - NUMBERS[sort](a);
+    byName ??= new Intl.Collator('en', { numeric: true });
     return difference === 0 ? byName.compare(a.host, b.host) : difference;
   });
 
