@@ -110,7 +110,7 @@ export const mutants: readonly Mutant[] = [
       edit(
         'runtime/litmus-steps.js',
         'const tries = others.map(async (lock) => {\n            const descriptor = this.#lockOf(lock);',
-        'const tries = others.map(async (lock) => {\n            const descriptor = await this.#descriptors.openLock(this.#root, lock.file);',
+        'const tries = others.map(async (lock) => {\n            const descriptor = await this.#descriptors.openLock(this.#root, lock.file, true);',
       ),
     ],
   },
