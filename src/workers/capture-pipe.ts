@@ -66,7 +66,10 @@ export class CapturePipe {
   /** From now on chunks come as they are written. */
   listen(): void {
     this.hold();
-    this.socket.resume();
+    // This turn of the event loop may still hold the hang-up of the last command, which would close the socket.
+    setImmediate(() => {
+      if (this.writer !== null && this.pause === null) this.socket.resume();
+    });
   }
 
   finish(): 'clean' | 'held' {
