@@ -26,6 +26,7 @@ import { silentLog } from './ports/log.ts';
 import type { SharedDirectory } from './ports/directory.ts';
 import { layout } from './protocol/layout.ts';
 import { lossesAlone, type ItemState, type Parameters } from './protocol/lease.ts';
+import { compareNames } from './protocol/name-order.ts';
 import { outputLayout } from './protocol/output-layout.ts';
 import {
   attemptIn,
@@ -270,19 +271,13 @@ const placeOf = ({ parameters }: ItemResult): number => {
   return Number.isNaN(place) ? Infinity : place;
 };
 
-/** Made when it is first needed: that takes a good part of a short run. */
-let byName: Intl.Collator | undefined;
-
 /** In the order of the inputs; those that have no place among them come last, by name. */
 const inOrder = (results: readonly ItemResult[]): ItemResult[] =>
   results
     .map((result) => ({ result, place: placeOf(result) }))
     .toSorted((a, b) =>
       a.place === b.place
-        ? (byName ??= new Intl.Collator('en', { numeric: true })).compare(
-            a.result.name ?? '',
-            b.result.name ?? '',
-          )
+        ? compareNames(a.result.name ?? '', b.result.name ?? '')
         : a.place - b.place,
     )
     .map(({ result }) => result);

@@ -1,5 +1,6 @@
 /** Parts of what people read of a job while it runs: its hosts, and its newest failures. Pure. */
 import type { Status } from '../protocol/generated/status.ts';
+import { compareNames } from '../protocol/name-order.ts';
 import { fit, widthOf } from './columns.ts';
 import { plural } from './text.ts';
 
@@ -52,8 +53,6 @@ export const isIdle = ({ busy, silent }: HostRow): boolean => busy === 0 && sile
 export const SORTS = ['host', 'busy', 'done', 'failed', 'seen', 'slowest'] as const;
 export type Sort = (typeof SORTS)[number];
 
-/** Made when it is needed: that takes 8 ms, and every command loads this file. */
-let byName: Intl.Collator | undefined;
 const NUMBERS: Readonly<Record<Exclude<Sort, 'host'>, (row: HostRow) => number>> = {
   busy: ({ busy }) => busy,
   done: ({ done }) => done,
@@ -66,8 +65,7 @@ const NUMBERS: Readonly<Record<Exclude<Sort, 'host'>, (row: HostRow) => number>>
 export const sorted = (rows: readonly HostRow[], sort: Sort): HostRow[] =>
   rows.toSorted((a, b) => {
     const difference = sort === 'host' ? 0 : NUMBERS[sort](b) - NUMBERS[sort](a);
-    byName ??= new Intl.Collator('en', { numeric: true });
-    return difference === 0 ? byName.compare(a.host, b.host) : difference;
+    return difference === 0 ? compareNames(a.host, b.host) : difference;
   });
 
 /** Short, and as coarse as it matters. */

@@ -1,4 +1,5 @@
 /** What the columns of a report come to: totals, progress, hosts, times, and who ran beside whom. Pure. */
+import { compareNames } from '../protocol/name-order.ts';
 import type { AttemptColumns, ReportData } from './data.ts';
 
 /** An execution of which begin and length are known; in milliseconds, as everywhere here. */
@@ -145,8 +146,7 @@ export const hostsOf = ({ hosts, items, retried }: ReportData): HostFigures[] =>
     figure.retried += 1;
     figure.commandMs += Math.max(0, retried.took[index] ?? 0);
   }
-  const byName = new Intl.Collator('en', { numeric: true });
-  return figures.sort((a, b) => b.failed - a.failed || byName.compare(a.host, b.host));
+  return figures.sort((a, b) => b.failed - a.failed || compareNames(a.host, b.host));
 };
 
 export interface Times {

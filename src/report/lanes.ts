@@ -2,6 +2,7 @@
  * Who worked when: a lane for each worker of each host. Several masters on one host have workers of the same
  * number, and no result says of which master its worker was: what overlaps gets a lane of its own. Pure.
  */
+import { compareNames } from '../protocol/name-order.ts';
 import type { Span } from './figures.ts';
 
 export interface HostLanes {
@@ -23,12 +24,11 @@ export const lanesOf = (hosts: readonly string[], spans: readonly Span[]): HostL
     if (free !== undefined) free.push(span);
     else if (lanes.push([span]) === 1) ofHost?.set(span.worker, lanes);
   }
-  const byName = new Intl.Collator('en', { numeric: true });
   return found
     .map((ofHost, place) => ({
       host: hosts[place] ?? '',
       lanes: [...ofHost].toSorted(([a], [b]) => a - b).flatMap(([, lanes]) => lanes),
     }))
     .filter(({ lanes }) => lanes.length > 0)
-    .toSorted((a, b) => byName.compare(a.host, b.host));
+    .toSorted((a, b) => compareNames(a.host, b.host));
 };
