@@ -136,6 +136,19 @@ export const waitUntil = async (condition: () => boolean, what: string): Promise
   }
 };
 
+/** The first answer that is ready. Root's overview is up to a heartbeat behind the masters. */
+export const askUntil = async <T>(
+  ask: () => Promise<T>,
+  isReady: (answer: T) => boolean,
+): Promise<T> => {
+  const deadline = performance.now() + 20_000;
+  for (;;) {
+    const answer = await ask();
+    if (isReady(answer)) return answer;
+    if (performance.now() > deadline) throw new Error(`still ${JSON.stringify(answer)}`);
+  }
+};
+
 /** Process ids of the direct children of `pid`. */
 export const childrenOf = (pid: number): number[] =>
   readdirSync('/proc')

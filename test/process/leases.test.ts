@@ -9,6 +9,7 @@ import { test, type TestContext } from 'node:test';
 import { sealRecord } from '../../src/protocol/envelope.ts';
 import { isLeases, type Leases } from '../../src/protocol/generated/leases.ts';
 import {
+  askUntil,
   flockstep,
   makeGround,
   masterOf,
@@ -54,7 +55,10 @@ test('a lease of a running job: taken back, run again, the old completion refuse
   const dir = directoryOf(ground);
   const running = run(t, ground, ground.patient, 2);
   await waitUntil(() => begun(ground) === 2, 'both items to run');
-  const listed = recordIn(await leases(t, 'list', dir, '--json'));
+  const listed = await askUntil(
+    async () => recordIn(await leases(t, 'list', dir, '--json')),
+    (record) => record.leases.every(({ lifecycle }) => lifecycle !== 'qualifying'),
+  );
   assert.deepEqual([listed.exitCode, listed.leasesCount, listed.dryRun], [0, 2, true]);
   assert.deepEqual(new Set(listed.leases.map(({ master }) => master?.rank)), new Set([0, 1]));
   for (const lease of listed.leases) {

@@ -10,7 +10,14 @@ import { JobFollower } from '../../src/cli/job-follow.ts';
 import { openCoordinationForReading } from '../../src/fs/open.ts';
 import { sealRecord } from '../../src/protocol/envelope.ts';
 import { isStatus, type Status } from '../../src/protocol/generated/status.ts';
-import { flockstep, makeGround, masterOf, waitUntil, type Ground } from './cli-helpers.ts';
+import {
+  askUntil,
+  flockstep,
+  makeGround,
+  masterOf,
+  waitUntil,
+  type Ground,
+} from './cli-helpers.ts';
 
 const asUser = resolve(import.meta.dirname, '../support/as-user.js');
 const NOBODY = '65534';
@@ -36,10 +43,10 @@ test('a job that runs, that is killed, and that ended by a failure', async (t) =
   const running = run(t, ground, ground.patient);
   const begun = (): number => ground.executions().filter((line) => line.startsWith('begin')).length;
   await waitUntil(() => begun() === 2, 'two items to run');
-  let live = await statusOf(t, dir);
-  // Root tells once in a second.
-  for (let left = 5; left > 0 && live.masters.some(({ held }) => held === 0); left -= 1)
-    live = await statusOf(t, dir);
+  const live = await askUntil(
+    () => statusOf(t, dir),
+    ({ masters, items }) => items?.leased === 2 && masters.every(({ busy }) => busy === 1),
+  );
   assert.deepEqual([live.state, live.exitCode, live.run, live.view], ['running', 0, 'night', 1]);
   assert.deepEqual(
     live.masters.map(({ rank, alive, lifecycle, held }) => [rank, alive, lifecycle, held]),
