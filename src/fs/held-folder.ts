@@ -1,6 +1,6 @@
 /**
  * A folder that is held open, so that its files are read without a walk along its path. A FUSE client forgets
- * each name of a path after a second and asks the server again: half of what a look at a register costs.
+ * each name of a path after a second and asks the server again: a third of what a look at a register costs.
  *
  * Not guaranteed: that the path still leads to this folder. A renewal of the proof looks at that.
  */
@@ -10,12 +10,11 @@ import { closeQuietly, readRegularFile } from './read.ts';
 export class HeldFolder {
   #descriptor: number | null = null;
 
-  /** A folder that cannot be held is read by its path. */
   hold(path: string): void {
     try {
       this.#descriptor ??= openSync(path, constants.O_RDONLY | constants.O_DIRECTORY);
     } catch {
-      this.#descriptor = null;
+      // A folder that cannot be held is read by its path.
     }
   }
 

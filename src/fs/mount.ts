@@ -2,7 +2,7 @@
  * Which mount a path lies on, from /proc/self/mountinfo.
  *
  * Guarantee: the mount named is the one that an open descriptor of the directory belongs to (the
- * kernel's mount id), else the deepest one by path. Diagnosis only: nothing is decided by it.
+ * kernel's mount id), else the deepest one by path. No type of mount stands in for the proof of the lock.
  */
 import { closeSync, constants, openSync, readFileSync, realpathSync } from 'node:fs';
 import { unescaped } from '../protocol/mount-findings.ts';

@@ -63,7 +63,7 @@ test('the project speaks of itself alone', () => {
 
 test('the checks themselves see what they must', () => {
   assert.match('// TODO: later', LEFTOVERS);
-  assert.match('see /work/main', FOREIGN);
+  assert.match('see /work/file', FOREIGN);
   assert.match('https://registry.example.org/x', FOREIGN);
   assert.doesNotMatch('a worker and its framework/ports; the SSH agent', FOREIGN);
 });
