@@ -1,4 +1,4 @@
-/** The disk behind a server: an image of its own, small enough to be filled. */
+/** The disk behind a server: a sparse image of its own, which can be filled. */
 import { spawnSync } from 'node:child_process';
 import {
   closeSync,
@@ -6,10 +6,11 @@ import {
   mkdirSync,
   openSync,
   rmSync,
+  statfsSync,
   writeFileSync,
   writeSync,
 } from 'node:fs';
-import { basename, join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { run } from './processes.ts';
 import type { Fault } from './rig.ts';
 
@@ -30,9 +31,10 @@ export const makeDisk = (directory: string, sizeMiB: number): Disk => {
   mkdirSync(point);
   const image = join(directory, 'disk.img');
   run('truncate', '-s', `${sizeMiB}M`, image);
-  run('mkfs.ext4', '-q', '-E', 'lazy_itable_init=1,nodiscard', '-m', '0', image);
+  const lazily = 'lazy_itable_init=1,lazy_journal_init=1,nodiscard';
+  run('mkfs.ext4', '-q', '-E', lazily, '-m', '0', image);
   const mount = (): void =>
-    void run('mount', '-o', 'loop,errors=remount-ro', '-t', 'ext4', image, point);
+    void run('mount', '-o', 'loop,noinit_itable,errors=remount-ro', '-t', 'ext4', image, point);
   mount();
   return {
     directory: point,
@@ -55,7 +57,10 @@ const BLOCK = Buffer.alloc(1 << 20, 1);
 const SMALL = Buffer.alloc(4096, 1);
 
 const fill = (path: string): void => {
-  const descriptor = openSync(path, 'w');
+  // Takes nearly all blocks without writing them. The writes below take the rest.
+  const { bavail, bsize } = statfsSync(dirname(path));
+  spawnSync('fallocate', ['-l', `${bavail * bsize}`, path], { stdio: 'ignore' });
+  const descriptor = openSync(path, 'a');
   try {
     for (const block of [BLOCK, SMALL]) {
       try {

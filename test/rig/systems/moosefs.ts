@@ -1,5 +1,13 @@
 /** MooseFS: a master and a chunk server, two FUSE clients. */
-import { copyFileSync, existsSync, mkdirSync, statfsSync, writeFileSync } from 'node:fs';
+import {
+  copyFileSync,
+  existsSync,
+  mkdirSync,
+  rmSync,
+  statfsSync,
+  truncateSync,
+  writeFileSync,
+} from 'node:fs';
 import { join } from 'node:path';
 import { CLIENT_NAMES, cut, heal, networkOfProcesses, SERVER } from '../network.ts';
 import {
@@ -86,15 +94,19 @@ const mountOf = async (directory: string, name: string, options: string): Promis
 
 const up = async (directory: string, options: string): Promise<Rig> => {
   networkOfProcesses();
-  // What is removed stays in the trash, and each file takes a chunk. Below some 700 MB the master
-  // refuses chunks now and then, and a write waits for seconds.
-  const disk = makeDisk(directory, 1024);
+  // MooseFS takes a chunk server for full unless 640 MB are free for each write under way.
+  const disk = makeDisk(directory, 32 * 1024);
   let master = await startMaster(directory);
   let chunks = startChunkServer(directory, disk.directory);
   const mounts = new Map<string, Daemon>();
   for (const name of CLIENT_NAMES) mounts.set(name, await mountOf(directory, name, options));
   // Before the chunk server has registered the volume has no room.
   await waitFor(() => statfsSync(join(directory, 'a')).blocks > 0, 'the chunk server to register');
+  // In its first 10 s the server holds a truncate back: no deadline of a job may run meanwhile.
+  const first = join(directory, 'a', 'first');
+  writeFileSync(first, 'ready', { flush: true });
+  truncateSync(first, 1);
+  rmSync(first);
   const client = (name: string): Client =>
     mountClient(name, join(directory, name), join(directory, `local-${name}`));
 
