@@ -29,17 +29,11 @@ export interface Opened extends FileIdentity {
   readonly handle: Handle;
 }
 
-/** A lock file is opened to be verified: its content, Base64, comes with it and saves a call. */
-export interface OpenedLock extends Opened {
-  /** An error where the lock of another keeps readers out: the descriptor is good all the same. */
-  readonly content: string | { readonly error: WireError };
-}
-
 /** What each call yields. */
 export interface LockValues {
   readonly open: Opened;
   readonly anchor: Opened;
-  readonly openLock: OpenedLock;
+  readonly openLock: Opened;
   readonly prepareLock: 'wrote' | 'same' | 'different';
   readonly flock: LockOutcome;
   /** Base64. */

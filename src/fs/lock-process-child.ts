@@ -10,7 +10,6 @@
  * Its descriptors, and with them its locks, end with it.
  */
 import { invariant } from '../assert.ts';
-import { isFlockstepError } from '../errors.ts';
 import type { DirectoryAnchor, LockDescriptor } from '../ports/locks.ts';
 import { loadFlock } from './flock.ts';
 import {
@@ -21,7 +20,6 @@ import {
   type LockRequest,
   type LockValues,
   type Opened,
-  type OpenedLock,
 } from './lock-messages.ts';
 import { FileLocks } from './locks.ts';
 import { answerLine, liveWithMaster, requestReader } from './serving.ts';
@@ -42,7 +40,7 @@ class Desk {
       case 'anchor':
         return this.#keep(await this.#locks.anchor(request.path));
       case 'openLock':
-        return this.#openLock(this.#anchor(request.handle), request.name);
+        return this.#keep(await this.#anchor(request.handle).openLock(request.name));
       case 'prepareLock':
         return this.#anchor(request.handle).prepareLock(
           request.name,
@@ -58,17 +56,6 @@ class Desk {
         await closing?.close();
         return null;
       }
-    }
-  }
-
-  async #openLock(anchor: DirectoryAnchor, name: string): Promise<OpenedLock> {
-    const lock = await anchor.openLock(name);
-    try {
-      const content = await contentOf(lock);
-      return { ...this.#keep(lock), content };
-    } catch (error) {
-      await lock.close();
-      throw error;
     }
   }
 
@@ -90,15 +77,6 @@ class Desk {
     return found;
   }
 }
-
-const contentOf = async (lock: LockDescriptor): Promise<OpenedLock['content']> => {
-  try {
-    return Buffer.from(await lock.read()).toString('base64');
-  } catch (error) {
-    if (!isFlockstepError(error) || error.details['errno'] !== 'EACCES') throw error;
-    return { error: wireError(error) };
-  }
-};
 
 const answer = (message: LockAnswer): void => answerLine(lineOf(message));
 

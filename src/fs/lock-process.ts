@@ -28,13 +28,7 @@ import type {
   LockPort,
 } from '../ports/locks.ts';
 import { LockHelper, goneFailure, ownFailure, type Call } from './lock-helper.ts';
-import {
-  errorOf,
-  type LockRequest,
-  type LockValues,
-  type Opened,
-  type OpenedLock,
-} from './lock-messages.ts';
+import type { LockRequest, LockValues, Opened } from './lock-messages.ts';
 
 export interface LockProcessOptions {
   /** The coordination directory on this host. */
@@ -107,14 +101,6 @@ class Remote {
 }
 
 class RemoteLock extends Remote implements LockDescriptor {
-  /** What stood in the file when it was opened, Base64, or why that is not known; until it was asked for. */
-  #atOpening: OpenedLock['content'] | null;
-
-  constructor(helper: LockHelper, opened: Opened, name: string, content?: OpenedLock['content']) {
-    super(helper, opened, name);
-    this.#atOpening = content ?? null;
-  }
-
   async tryExclusive(): Promise<LockOutcome> {
     const { handle } = this;
     try {
@@ -128,10 +114,6 @@ class RemoteLock extends Remote implements LockDescriptor {
 
   async read(): Promise<Uint8Array> {
     const { handle } = this;
-    const content = this.#atOpening;
-    this.#atOpening = null;
-    if (typeof content === 'string') return Buffer.from(content, 'base64');
-    if (content !== null) throw errorOf(content.error);
     return Buffer.from(await this.ask({ call: 'read', handle }, `reading ${this.name}`), 'base64');
   }
 }
@@ -141,7 +123,7 @@ class RemoteAnchor extends Remote implements DirectoryAnchor {
     const { handle } = this;
     const path = `${this.name}/${name}`;
     const opened = await this.ask({ call: 'openLock', handle, name }, `opening ${path}`);
-    return new RemoteLock(this.helper, opened, path, opened.content);
+    return new RemoteLock(this.helper, opened, path);
   }
 
   async prepareLock(name: string, record: Uint8Array): Promise<'wrote' | 'same' | 'different'> {

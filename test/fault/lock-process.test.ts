@@ -1,7 +1,7 @@
 /** Locks by a process of their own, whose calls hang, fail, lie or die with it. */
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
-import { readFileSync, readdirSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe, it, type TestContext } from 'node:test';
 import { fileURLToPath } from 'node:url';
@@ -75,6 +75,15 @@ describe('a lock process', () => {
     assert.deepEqual([descriptorsOf('self'), descriptorsOf(pid)], before);
     await first.close();
     assert.equal(descriptorsOf(pid), (before[1] ?? 0) - 1);
+  });
+
+  it('reads a lock file when asked to, not when it opens the file', async (test) => {
+    const { root, locks } = groundOf(test);
+    mkdirSync(join(root, 'state'));
+    writeFileSync(join(root, 'state/a.lock'), 'at opening');
+    const lock = await (await locks.anchor('state')).openLock('a.lock');
+    writeFileSync(join(root, 'state/a.lock'), 'later');
+    assert.equal(Buffer.from(await lock.read()).toString(), 'later');
   });
 
   it('killed while it holds a lock: the descriptor is dead, the lock free, a new one serves', async (test) => {
