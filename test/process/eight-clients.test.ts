@@ -20,6 +20,7 @@ import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { setTimeout as delay } from 'node:timers/promises';
 import { openCountingMount, type CountingMount } from '../../bench/counting-mount.ts';
+import { Turns } from '../../src/fs/result-files.ts';
 import { paceFor } from '../../src/protocol/pace.ts';
 import { bindfsMissing } from '../support/mounts.ts';
 import {
@@ -135,6 +136,9 @@ const counter = (
   };
 };
 
+/** In the long form one job at a time does its items: on busy processors an item takes longer than its 0.2 s. */
+const turns = new Turns();
+
 const story = async (context: TestContext, ground: Ground, size: number): Promise<Cost> => {
   const { root, mounts, masters } = ground;
   const quick = size * ITEMS_EACH;
@@ -166,12 +170,17 @@ const story = async (context: TestContext, ground: Ground, size: number): Promis
   );
   if (isLong) assert.ok(other.total < OTHER_MAX, `an idle master among ${size}: ${other.text}`);
 
-  const items = counter(mounts);
-  writeFileSync(join(root, 'go'), '');
-  await waitUntil(() => begun(root).length > COUNTED_PART * quick, 'most items', WAIT_MS);
-  const { total: item, text } = items(begun(root).length - size);
-  context.diagnostic(`${size} masters, an item: ${text}`);
-  await waitUntil(() => begun(root).length > quick, `all items of ${size} masters`);
+  let item = 0;
+  const doItems = async (): Promise<void> => {
+    const items = counter(mounts);
+    writeFileSync(join(root, 'go'), '');
+    await waitUntil(() => begun(root).length > COUNTED_PART * quick, 'most items', WAIT_MS);
+    const { total, text } = items(begun(root).length - size);
+    item = total;
+    context.diagnostic(`${size} masters, an item: ${text}`);
+    await waitUntil(() => begun(root).length > quick, `all items of ${size} masters`);
+  };
+  await (isLong ? turns.run(doItems) : doItems());
 
   const longs = (): number[] =>
     begun(root)
