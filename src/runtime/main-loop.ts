@@ -285,7 +285,11 @@ export class MainLoop {
     const { peers } = membership;
     if (stopOf(life.state) === null || !this.work.settled || life.job.isBusy) return false;
     if (this.quiescence.prepared || renewal?.inFlight === true) return false;
-    if (membership.rank !== 0) return peers.frame(0)?.lifecycle === 'stopping';
+    if (membership.rank !== 0) {
+      const root = peers.frame(0);
+      // A root that ends without a stop ends alone: the others stop in the next view.
+      return root?.lifecycle === 'stopping' && root.stop !== null;
+    }
     // Whoever vouches for a shard has read what the others have written there: the totals are exact.
     if (this.ledger.homes.behind(false) !== null) return false;
     return peers.ranks.every((rank) => {
