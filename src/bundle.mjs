@@ -1,7 +1,8 @@
 // Makes what the package ships out of the compiled modules:
 //
-//   dist/src/cli/answer.js and the other programs: one file each, in the place of the module it begins with, since
+//   dist/src/workers/host.js and the other programs: one file each, in the place of the module it begins with, since
 //     to load hundreds of modules takes longer than a short job; the tests run the same files
+//   dist/src/cli/commands.js: all commands as one script, which answer.js loads with its compiled code (precompiled.ts)
 //   dist/library: what other programs import, in a few files, and the types of what is exported
 //   dist/src/report/page.html: the page of `report` with its style and its script, still without data
 //
@@ -9,17 +10,13 @@
 import { createHash } from 'node:crypto';
 import { mkdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { dirname, join, relative, resolve } from 'node:path';
-import { fileURLToPath } from 'node:url';
+import { fileURLToPath, pathToFileURL } from 'node:url';
 import { build, transform } from 'esbuild';
+import { codeFileOf, compiledCodeOf } from '../dist/src/cli/precompiled.js';
 
 const compiled = fileURLToPath(new URL('../dist/src/', import.meta.url));
 const library = fileURLToPath(new URL('../dist/library/', import.meta.url));
-const PROGRAMS = [
-  'cli/answer.js',
-  'fs/lock-process-child.js',
-  'fs/doctor/child.js',
-  'workers/host.js',
-];
+const PROGRAMS = ['fs/lock-process-child.js', 'fs/doctor/child.js', 'workers/host.js'];
 /** By the name under which they are exported. */
 const LIBRARY = { index: 'index.js', testing: 'testing/index.js' };
 /** main.js has it too, and what it holds is one. */
@@ -65,13 +62,13 @@ const inAscii = (text) =>
     (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`,
   );
 
-const loadModules = (building, directory) =>
+const loadModules = (building, directory, adapted = (text) => text) =>
   building.onLoad({ filter: /\/dist\/src\/.*\.js$/ }, async ({ path }) => {
     const text = await readFile(path, 'utf8');
     if (path.includes('/generated/')) return { contents: await compiledLate(path, text) };
     // Programs and data are found beside the module that names them.
     const own = `new URL('${relative(directory, path)}', import.meta.url).href`;
-    return { contents: inAscii(text).replaceAll('import.meta.url', own) };
+    return { contents: adapted(inAscii(text).replaceAll('import.meta.url', own)) };
   });
 
 const COMMON = {
@@ -115,25 +112,47 @@ const makeLibrary = async () => {
   }
 };
 
+const PROGRAM = { ...COMMON, allowOverwrite: true, sourcemap: true, sourcesContent: false };
+
 const makeProgram = (program) =>
   build({
-    ...COMMON,
+    ...PROGRAM,
     entryPoints: [program],
     outfile: program,
-    allowOverwrite: true,
-    sourcemap: true,
-    sourcesContent: false,
     banner: { js: BANNER },
-    plugins: [
-      {
-        name: 'program',
-        setup(building) {
-          building.onResolve({ filter: SHARED }, () => ({ path: './signals.js', external: true }));
-          loadModules(building, dirname(program));
-        },
-      },
-    ],
+    plugins: [{ name: 'program', setup: (building) => loadModules(building, dirname(program)) }],
   });
+
+/** A script, since Node keeps no compiled code of a module. */
+const makeCommands = async () => {
+  const [answer, script] = ['cli/answer.js', 'cli/commands.js'].map((name) => join(compiled, name));
+  const setup = (building) => {
+    building.onResolve({ filter: SHARED }, () => ({ path: './signals.js', external: true }));
+    loadModules(building, dirname(script), (text) =>
+      text.replaceAll('await import(', 'await importPackage('),
+    );
+  };
+  await build({
+    ...PROGRAM,
+    format: 'cjs',
+    entryPoints: [answer],
+    outfile: script,
+    define: { 'import.meta.url': 'programUrl' },
+    banner: {
+      js: `(function (module, require, importPackage, programUrl) { 'use strict';
+(${nameModules.toString()})(programUrl, require('node:fs').readFileSync);`,
+    },
+    footer: { js: '})' },
+    plugins: [{ name: 'commands', setup }],
+  });
+  const url = pathToFileURL(script);
+  await writeFile(codeFileOf(url), compiledCodeOf(url));
+  const loader = `import { runScript } from './precompiled.js';
+import * as signals from './signals.js';
+export const { answer } = runScript(new URL('commands.js', import.meta.url), { './signals.js': signals });
+`;
+  await writeFile(answer, loader);
+};
 
 const page = fileURLToPath(new URL('report/page/', import.meta.url));
 const chartLibrary = dirname(fileURLToPath(import.meta.resolve('uplot/package.json')));
@@ -168,5 +187,6 @@ await makePage();
 const programs = PROGRAMS.map((name) => resolve(compiled, name));
 if (!(await isProgram(programs[0]))) {
   await makeLibrary();
+  await makeCommands();
   for (const program of programs) await makeProgram(program);
 }

@@ -21,6 +21,21 @@ const edit = (file: string, find: string, put: string): Edit => ({
   put,
 });
 
+/** A bundle has quotes and indentation of its own. */
+const patternOf = (find: string): RegExp => {
+  const text = find.replaceAll(/[$()*+.?[\\\]^{|}]/g, String.raw`\$&`);
+  return new RegExp(text.replaceAll(/\s+/g, String.raw`\s+`).replaceAll("'", `['"]`), 'g');
+};
+
+export const edited = (whole: string, edits: readonly Edit[]): string =>
+  edits.reduce((text, { file, find, put }) => {
+    const pattern = patternOf(find);
+    const count = text.match(pattern)?.length ?? 0;
+    // Else the mutant is none, and a test that it fails would tell nothing.
+    if (count !== 1) throw new Error(`${file} has ${count} times "${find}"`);
+    return text.replace(pattern, () => put);
+  }, whole);
+
 const PERMITTED = edit('runtime/life.js', 'async permit() {', 'async permit() {\n        return;');
 
 export const mutants: readonly Mutant[] = [
@@ -144,8 +159,8 @@ export const mutants: readonly Mutant[] = [
       ),
       edit(
         'fs/publish.js',
-        'import { link, linkSync,',
-        'import { rename as link, renameSync as linkSync,',
+        'else await linkAsync(temporary, request.target);',
+        "else process.getBuiltinModule('node:fs').renameSync(temporary, request.target);",
       ),
     ],
   },

@@ -39,6 +39,9 @@ const manifest = JSON.parse(readFileSync(join(projectRoot, 'package.json'), 'utf
 /** Of the files that are packed, and of their sizes together. */
 const FILES_MAX = 200;
 const BYTES_MAX = 6_000_000;
+/** Counted by itself: its size depends on the version of Node that builds it. */
+const CODE = 'dist/src/cli/commands.code';
+const CODE_BYTES_MAX = 1_500_000;
 
 test('O2: what is packed has the command and the manual, is small, and has all that it loads', () => {
   const words = ['pack', '--dry-run', '--json', '--ignore-scripts'];
@@ -50,8 +53,11 @@ test('O2: what is packed has the command and the manual, is small, and has all t
     assert.ok(paths.includes(path.replace(/^\.\//, '')), path);
   assert.ok(paths.length <= FILES_MAX, `${paths.length} files`);
   const bytes = packed?.files.reduce((sum, { size }) => sum + size, 0) ?? 0;
-  assert.ok(bytes <= BYTES_MAX, `${bytes} bytes`);
-  const loaded = /(?:\bfrom\s*|\bimport\(?\s*)["'](\.[^"']+)["']/g;
+  const code = packed?.files.find(({ path }) => path === CODE)?.size ?? 0;
+  assert.ok(code > 0 && code <= CODE_BYTES_MAX, `${code} bytes of compiled code`);
+  assert.ok(bytes - code <= BYTES_MAX, `${bytes - code} bytes`);
+  assert.ok(paths.includes('dist/src/cli/commands.js'));
+  const loaded = /(?:\bfrom\s*|\bimport\(?\s*|\brequire\()["'](\.[^"']+)["']/g;
   const missing = paths
     .filter((path) => /\.(js|d\.ts)$/.test(path))
     .flatMap((path) =>
@@ -82,7 +88,7 @@ test('O2: an install from a git URL builds; one without development packages doe
 
 /** Programs that a job starts, and the files beside them that they load at once. */
 const PROGRAMS: Readonly<Record<string, readonly string[]>> = {
-  'cli/answer.js': ['./signals.js'],
+  'cli/commands.js': ['./signals.js'],
   'fs/lock-process-child.js': [],
   'fs/doctor/child.js': [],
   'workers/host.js': [],
@@ -91,7 +97,9 @@ const PROGRAMS: Readonly<Record<string, readonly string[]>> = {
 test('each program that a job starts is one file: to load hundreds takes longer than a short job', () => {
   for (const [program, expected] of Object.entries(PROGRAMS)) {
     const text = readFileSync(join(projectRoot, 'dist/src', program), 'utf8');
-    const loaded = [...text.matchAll(/^(?:import|\}) .*"(\.[^"]+)";$/gm)].map((match) => match[1]);
+    const loaded = [
+      ...text.matchAll(/^(?:import|\}|var \w+ = require\() ?.*?"(\.[^"]+)"\)?;$/gm),
+    ].map((match) => match[1]);
     assert.deepEqual([...new Set(loaded)], expected, program);
   }
 });

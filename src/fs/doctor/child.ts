@@ -19,7 +19,6 @@ import {
 } from 'node:fs';
 import { randomBytes } from 'node:crypto';
 import { resolve } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { boundedText, errnoOf, isFlockstepError, messageOf } from '../../errors.ts';
 import type { Finding } from '../../protocol/findings.ts';
 import { mountFindings } from '../../protocol/mount-findings.ts';
@@ -40,8 +39,6 @@ import {
 } from './local.ts';
 import { lockProbes, lockProcessIn } from './locks.ts';
 import { PEER_PROBES, type PeerGround } from './peer.ts';
-
-export const DOCTOR_CHILD_FILE = fileURLToPath(import.meta.url);
 
 export interface DoctorTask {
   readonly directory: string;
@@ -252,4 +249,4 @@ const main = async (text: string): Promise<void> => {
 };
 
 const task = process.argv[2];
-if (process.argv[1] === DOCTOR_CHILD_FILE && task !== undefined) await main(task);
+if (task !== undefined) await main(task);

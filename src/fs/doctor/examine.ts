@@ -6,12 +6,15 @@
  * ends; it was killed, and the kernel ends it when the mount answers or goes.
  */
 import { spawn, type ChildProcess } from 'node:child_process';
+import { fileURLToPath } from 'node:url';
 import { FlockstepError, knownCode, messageOf } from '../../errors.ts';
 import type { Finding } from '../../protocol/findings.ts';
 import { removeTree } from '../durable.ts';
 import type { MountFacts } from '../mount.ts';
-import { DOCTOR_CHILD_FILE, type DoctorTask } from './child.ts';
+import type { DoctorTask } from './child.ts';
 import type { Line, Reading } from './examination.ts';
+
+const DOCTOR_CHILD_FILE = fileURLToPath(new URL('./child.js', import.meta.url));
 
 export interface Examination {
   readonly mount: MountFacts | null;
