@@ -29,6 +29,7 @@ import { openCoordinationDirectory, openOutputDirectory } from './fs/open.ts';
 import { preview, type Preview } from './fs/preview.ts';
 import { LocalProbes } from './fs/probes.ts';
 import { realRandom } from './fs/random.ts';
+import { whyNoRoom } from './fs/room.ts';
 import { Values } from './fs/values.ts';
 import type { ValuesSpec } from './fs/values-load.ts';
 import { DirectoryWakeup } from './fs/wakeup.ts';
@@ -166,6 +167,7 @@ const controlPorts = (
     }),
     reach: (reach) => medium.setReach(reach),
     readsQuickly: () => medium.isQuick,
+    lacksRoom: () => whyNoRoom(dir),
     isMissing: isMissingHere,
     random: realRandom,
     identity: new RealIdentity(dir),

@@ -9,7 +9,6 @@
  *
  * Guarantee: no path of this host enters a record, unless somebody has named an input by it.
  */
-import { statfsSync, type StatsFs } from 'node:fs';
 import {
   ITEM_BYTES_MAX_DEFAULT,
   OUTPUT_BYTES_MAX_DEFAULT,
@@ -35,6 +34,7 @@ import { KeptContents, type Kept } from './kept.ts';
 import { Publication } from './publication.ts';
 import { ResultFiles } from './result-files.ts';
 import { ResultTable } from './result-table.ts';
+import { whyNoRoom } from './room.ts';
 import type { Values } from './values.ts';
 
 export type { InputSource };
@@ -68,11 +68,6 @@ export interface CorpusOptions {
   /** What people should know of the inputs, a line each. */
   readonly remark?: (text: string) => void;
 }
-
-/** Less free space or inodes than this, or than a part of all, counts as no room. */
-const ROOM_BYTES_MIN = 16 * 1024 * 1024;
-const ROOM_INODES_MIN = 64;
-const ROOM_PART = 1 / 4;
 
 export class RealCorpus implements CorpusPort {
   private readonly output: string;
@@ -194,19 +189,3 @@ export class RealCorpus implements CorpusPort {
     return this.attempts.discard(item, token);
   }
 }
-
-const whyNoRoom = (path: string): string => {
-  let found: StatsFs;
-  try {
-    found = statfsSync(path);
-  } catch {
-    return ''; // Whoever needs the directory next says what is wrong with it.
-  }
-  const { bavail, blocks, bsize, ffree, files } = found;
-  if (bavail * bsize < Math.min(ROOM_BYTES_MIN, blocks * bsize * ROOM_PART))
-    return `${path} has ${Math.floor((bavail * bsize) / 1024)} KiB left`;
-  // Zero of zero: a file system that counts none.
-  if (files > 0 && ffree < Math.min(ROOM_INODES_MIN, files * ROOM_PART))
-    return `${path} has ${ffree} inodes left`;
-  return '';
-};

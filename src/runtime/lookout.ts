@@ -51,6 +51,7 @@ export interface RendezvousContext extends Pick<
   /** Masters of its own run that live on may take it in. */
   readonly mayJoin: boolean;
   readonly joinTimeoutMs: number;
+  readonly lacksRoom?: () => string;
   readonly memberTtlMs: number;
   readonly stopped: () => boolean;
   /** Told when the reason for waiting changes. */

@@ -108,6 +108,8 @@ export interface ControlPorts {
   readonly provers?: unknown;
   /** Whether reading a register again asks nobody else; left out: it does not. */
   readonly readsQuickly?: () => boolean;
+  /** '' unless the coordination directory is as good as full. Left out: nobody can tell. */
+  readonly lacksRoom?: () => string;
   /** It ran on this host, and its process is gone. Left out: nobody can tell. */
   readonly isMissing?: (member: { readonly host: string; readonly pid: number }) => boolean;
 }

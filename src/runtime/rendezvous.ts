@@ -170,11 +170,14 @@ const otherRelease = ({ directory }: RendezvousContext, other: string): Flockste
   );
 };
 
-const lateError = (context: RendezvousContext, why: string): FlockstepError =>
-  new FlockstepError(
-    'E_RENDEZVOUS',
-    `${why} after ${Math.round(context.joinTimeoutMs / 1000)} s, in ${context.directory.hostPath(layout.roster(context.roster.run))}`,
-  );
+/** A master that has found no room for its records has ended without a word to the others. */
+const lateError = (context: RendezvousContext, why: string): FlockstepError => {
+  const late = `${why} after ${Math.round(context.joinTimeoutMs / 1000)} s`;
+  const full = context.lacksRoom?.() ?? '';
+  if (full !== '') return new FlockstepError('E_NO_SPACE', `${late}, and ${full}`);
+  const roster = context.directory.hostPath(layout.roster(context.roster.run));
+  return new FlockstepError('E_RENDEZVOUS', `${late}, in ${roster}`);
+};
 
 /** For messages about a member that is gone. */
 export const nameOfRank = (view: View, rank: number): string => {

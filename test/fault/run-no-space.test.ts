@@ -13,6 +13,7 @@ import {
   allEnded,
   assertComplete,
   assertRefused,
+  master,
   masters,
   mountSmall,
   visibleResults,
@@ -110,6 +111,15 @@ test('somebody else fills it while commands run', async (t) => {
   const [ended] = await allEnded(masters(t, ground, words));
   assert.ok(ended !== undefined);
   assertComplete(ended, output, ITEMS);
+});
+
+test('the last room goes to one master, which waits for the others in vain', async (t) => {
+  const small = smallWorld(t, 'size=2m', ['cat', '{}']);
+  if (small === null) return;
+  const { mount, ground, words } = small;
+  writeFileSync(join(mount, 'filler'), Buffer.alloc(1_800_000));
+  const { ended } = master(t, ground, { ...words, more: ['--join-timeout', '1'] });
+  assertRefused(await ended, 'E_NO_SPACE', /1 of 3 masters .* KiB left/);
 });
 
 for (const [what, options] of [
