@@ -145,7 +145,7 @@ async function killOne(
   assert.ok(stoppedMs <= MEMBER_TTL_MS + BOUND_MS, `the others took ${stoppedMs} ms to stop`);
   context.diagnostic(`the others ended ${Math.round(stoppedMs)} ms after the kill`);
 
-  const before = publishedResults(job.output);
+  const before = publishedResults(job.output, { isKilled: true });
   assert.ok(before.length < ITEMS, 'the kill came in the middle');
 
   const second = startMasters(context, job, resumeRunId);

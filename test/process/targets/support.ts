@@ -140,7 +140,7 @@ export interface PublishedResult {
 }
 
 /** Every published record, in the order of items; throws when an item has two. */
-export function publishedResults(output: string): PublishedResult[] {
+export function publishedResults(output: string, { isKilled = false } = {}): PublishedResult[] {
   const results = join(output, 'results');
   const found: PublishedResult[] = [];
   for (const fan of readdirSync(results).toSorted()) {
@@ -149,6 +149,8 @@ export function publishedResults(output: string): PublishedResult[] {
       if (item === undefined || !item.startsWith(fan))
         throw new Error(`not the name of a result: results/${fan}/${name}`);
       const bytes = readFileSync(join(results, fan, name), 'utf8');
+      // A killed master may leave a copy cut short, until the job goes on.
+      if (isKilled && !bytes.endsWith('\n')) continue;
       const record = JSON.parse(bytes) as PublishedResult['record'];
       found.push({ item, bytes, record });
     }
