@@ -18,6 +18,8 @@ interface Case {
 const CASES: readonly Case[] = [
   { mutant: 'unsynced-data', job: 'one', loss: 'power', noticed: /is damaged|run again/ },
   { mutant: 'unsynced-names', job: 'one', loss: 'power', noticed: /visible result and was run/ },
+  { mutant: 'unsynced-stage', job: 'table', loss: 'power', noticed: /a sealed file is/ },
+  { mutant: 'unsynced-table', job: 'table', loss: 'power', noticed: /has 0 results instead of 1/ },
   {
     mutant: 'publishes-before-the-ledger',
     job: 'one',
@@ -32,13 +34,11 @@ const CASES: readonly Case[] = [
   },
 ];
 
-/** Not every call meets the mistake. */
-const CRASHES_MAX = '40';
-
 describe('broken products', { skip: !isTraceable() && 'strace traces nothing here' }, () => {
   for (const { mutant, job, loss, noticed } of CASES)
     it(`lose something: ${mutant}`, () => {
-      const words = ['--job', job, '--loss', loss, '--sample', CRASHES_MAX, '--until-failure'];
+      // Each crash, since few calls may meet the mistake.
+      const words = ['--job', job, '--loss', loss, '--until-failure'];
       const { status, stdout, stderr } = spawnSync(
         process.execPath,
         [main, ...words, '--mutant', mutant],

@@ -185,6 +185,16 @@ export const mutants: readonly Mutant[] = [
     name: 'unsynced-names',
     edits: [edit('fs/publish.js', 'if (request.durable ?? true) {', 'if (false) {')],
   },
+  // The ledger decides for files of {out} that are not on the disk.
+  {
+    name: 'unsynced-stage',
+    edits: [edit('fs/attempts.js', 'await this.syncStaged(attempt, paths);', '')],
+  },
+  // An item is finished in the ledger while its line of the table is not on the disk.
+  {
+    name: 'unsynced-table',
+    edits: [edit('fs/result-table.js', 'await sync([...this.paths]);', '')],
+  },
   // Whoever did an item is told that it is done while the ledger does not know it yet.
   {
     name: 'told-before-the-ledger',
@@ -192,7 +202,8 @@ export const mutants: readonly Mutant[] = [
       edit(
         'runtime/finishing.js',
         'const decision = await ledger',
-        "this.settle(lease, 'published');\n        const decision = await ledger",
+        // Its client is another process: without a pause the ledger may be quicker, and the mistake is none.
+        "this.settle(lease, 'published');\n        await this.context.clock.sleep(500);\n        const decision = await ledger",
       ),
     ],
   },

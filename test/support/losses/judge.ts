@@ -33,6 +33,8 @@ export interface Told {
 
 /** What is used of a result, as docs/file-formats.md describes it. */
 export interface Shown {
+  readonly item: string;
+  readonly token: number;
   readonly name: string | null;
   /** Of all that was printed. */
   readonly stdout: { readonly sha256: string };
@@ -56,13 +58,30 @@ const main = resolve(import.meta.dirname, '../../../src/cli/main.js');
 
 const linesIn = (text: string): string[] => text.split('\n').slice(0, -1);
 
+/** Of files by their paths: a result is a file, or the whole line of a table with the highest token of its item. */
+export const resultsAmong = (files: Iterable<readonly [string, Buffer]>): Map<string, Buffer> => {
+  const results = new Map<string, Buffer>();
+  const tokens = new Map<string, number>();
+  for (const [path, bytes] of files) {
+    if (path.endsWith('.json')) results.set(path, bytes);
+    if (!path.endsWith('.jsonl')) continue;
+    for (const line of linesIn(bytes.toString()).map((text) => Buffer.from(text))) {
+      const shown = shownIn(line);
+      if (shown === null || shown.token <= (tokens.get(shown.item) ?? 0)) continue;
+      tokens.set(shown.item, shown.token);
+      results.set(`the line of ${shown.item}`, line);
+    }
+  }
+  return results;
+};
+
 export const resultsBelow = (directory: string): Map<string, Buffer> => {
   const root = join(directory, 'out/results');
   if (!existsSync(root)) return new Map();
   const paths = readdirSync(root, { recursive: true, encoding: 'utf8' });
-  return new Map(
+  return resultsAmong(
     paths
-      .filter((path) => path.endsWith('.json'))
+      .filter((path) => /\.jsonl?$/.test(path))
       .map((path) => [`out/results/${path}`, readFileSync(join(root, path))]),
   );
 };

@@ -1,7 +1,7 @@
 /**
  * Crashes of small jobs at each of their file calls: killed, and with the loss of what was not synced.
  *
- *   node dist/test/support/losses/main.js [--job one,two,again,client] [--sample N] [--seed 1]
+ *   node dist/test/support/losses/main.js [--job one,two,again,table,client] [--sample N] [--seed 1]
  *     [--loss kill,power,some] [--mutant NAME] [--until-failure]
  *   node dist/test/support/losses/main.js --record FILE [--case CALLS:LOSS]
  *

@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 import { rmSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { Disk, chance, linesOf, type Loss, type Tree } from './disk.ts';
-import { judge, labelOf, shownIn, type Crash, type Told } from './judge.ts';
+import { judge, labelOf, resultsAmong, shownIn, type Crash, type Told } from './judge.ts';
 import { keepRecording, makeScratch, type Recording } from './record.ts';
 
 export interface Case {
@@ -30,14 +30,12 @@ export interface Failure {
 const textAt = (disk: Disk, path: string): string =>
   disk.tree(path, 'kill').get(path)?.bytes?.toString() ?? '';
 
-const resultsIn = (tree: Tree): Map<string, Buffer> =>
-  new Map(
-    [...tree].flatMap(([path, { bytes }]) =>
-      /^out\/results\/.*\.json$/.test(path) && bytes !== null && shownIn(bytes) !== null
-        ? [[path, bytes] as const]
-        : [],
-    ),
+const resultsIn = (tree: Tree): Map<string, Buffer> => {
+  const files = [...tree].flatMap(([path, { bytes }]) =>
+    path.startsWith('out/results/') && bytes !== null ? [[path, bytes] as const] : [],
   );
+  return new Map([...resultsAmong(files)].filter(([, bytes]) => shownIn(bytes) !== null));
+};
 
 /** Counters rewrite one line; the report at the end counts too. */
 const countIn = (words: string, report: string): number => {
