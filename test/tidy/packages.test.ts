@@ -109,3 +109,10 @@ test('the trace of an error in such a program names functions and their modules'
   const { stderr } = spawnSync(process.execPath, [program], { encoding: 'utf8' });
   assert.match(stderr, /at invariant \(.*lock-process-child\.js:\d+:\d+, assert\.js\)/);
 });
+
+test('so does the trace of an error in the script of all commands', () => {
+  const breaking = 'data:text/javascript,process.exit = () => { throw new Error("broken") }';
+  const words = ['--import', breaking, join(projectRoot, 'dist/src/cli/main.js'), '--help'];
+  const { stderr } = spawnSync(process.execPath, words, { encoding: 'utf8' });
+  assert.match(stderr, /at exitWith \(.*commands\.js:\d+:\d+, cli\/guard\.js\)/);
+});
