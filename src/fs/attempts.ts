@@ -19,6 +19,7 @@ import { ContentStore } from './content-store.ts';
 import { removeTree, renameOver, unlinkIfPresent, writeNewFile } from './durable.ts';
 import { outputLayout } from '../protocol/output-layout.ts';
 import type { GroupSync } from './group-sync.ts';
+import { turn } from './listing.ts';
 import { isAbsent } from './read.ts';
 import { walkTree } from './walk.ts';
 
@@ -183,6 +184,8 @@ export class Attempts {
    * NFS client keeps for an open file, or a directory that the command closed to us.
    */
   async discard(item: string, token: number): Promise<void> {
+    // A thousand stages may go one after the other, while workers and heartbeats need the event loop.
+    await turn();
     const shard = this.at(dirname(outputLayout.attempt(item, token)));
     for (const name of listNames(shard)) {
       if (!name.startsWith(`${item}-`)) continue;

@@ -11,6 +11,7 @@ import { promisify } from 'node:util';
 import { errnoOf, isFlockstepError, storeError } from '../errors.ts';
 import { fsyncFile } from './content.ts';
 import { fsyncDirectory } from './durable.ts';
+import { turn } from './listing.ts';
 import { mountOf } from './mount.ts';
 
 const run = promisify(execFile);
@@ -58,7 +59,8 @@ export class GroupSync {
       this.directories = new Set();
       return this.syncAll(paths);
     };
-    const next = this.running.then(begin, begin);
+    // A turn later: requests that are made together may lie a few promises apart.
+    const next = this.running.then(turn, turn).then(begin);
     this.next = next;
     this.running = next;
     return next;

@@ -101,7 +101,7 @@ export class Fitness {
     standing.last = failure;
   }
 
-  private hasSucceeded(incarnation: string): void {
+  hasSucceeded(incarnation: string): void {
     const standing = this.standingOf(incarnation);
     standing.longest = Math.max(standing.longest, standing.failures);
     standing.failures = 0;

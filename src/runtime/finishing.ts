@@ -2,9 +2,9 @@
  * What becomes of an item whose command has ended, or which could not be begun: published, completed
  * without a result, tried again, failed, or replaced by what its input holds now.
  *
- * Order: staged files durable -> commit, which holds the sealed result -> published -> children added ->
- * filed with many others (filing.ts). A large result stands in the stage instead. An item without output is
- * completed at once.
+ * Order: staged files durable, with those of other items -> commit, which holds the sealed result -> published ->
+ * children added -> filed with many others (filing.ts). A large result stands in the stage instead. An item
+ * without output is completed at once.
  */
 import { FlockstepError, boundedText, isFlockstepError } from '../errors.ts';
 import { contentDigest } from '../protocol/content.ts';
@@ -22,6 +22,7 @@ import {
   saidBy,
   type WorkCounters,
 } from './attempt.ts';
+import type { Company } from './company.ts';
 import type { Filing } from './filing.ts';
 import { newItemOf } from './input-import.ts';
 import type { AttemptResult, Lease, Moved } from './ledger.ts';
@@ -34,6 +35,8 @@ const HELD_BYTES_MAX = 16 * 1024;
 interface Parts {
   readonly filing: Filing;
   readonly shown: Shown;
+  /** Of staged files that are to be synced. */
+  readonly staged: Company;
   readonly counters: WorkCounters;
   /** Each attempt has an {out} directory. */
   readonly needsOut: boolean;
@@ -85,6 +88,7 @@ export class Finishing {
       await this.fail(lease, reason, { final: false, result });
       return;
     }
+    this.context.ledger.claims.hasSucceeded();
     let files: OutputFile[] = [];
     if (this.parts.needsOut) {
       const inventory = await corpus.inventory(lease.item, lease.token);
@@ -103,8 +107,7 @@ export class Finishing {
 
   /** Of a command that has ended: its {out} directory, or long output. */
   private hasStage(result?: CommandResult): boolean {
-    const { stdout = null, stderr = null } = result?.spooled ?? {};
-    return this.parts.needsOut || (stdout ?? stderr) !== null;
+    return this.parts.needsOut || hasSpool(result);
   }
 
   /** A command that found no room has not failed: its item waits until there is some. */
@@ -150,9 +153,7 @@ export class Finishing {
     about: { readonly files: readonly OutputFile[]; readonly reason?: string },
   ): Promise<{ readonly record: Uint8Array; readonly attempt: AttemptResult }> {
     const { corpus, epoch } = this.context;
-    const { spooled } = result;
-    const hasSpool = spooled !== undefined && (spooled.stdout ?? spooled.stderr) !== null;
-    const streams = hasSpool ? await corpus.spooled?.(lease.item, lease.token) : undefined;
+    const streams = hasSpool(result) ? await corpus.spooled?.(lease.item, lease.token) : undefined;
     const attempt = this.attemptOf(lease, result);
     const kept = streams === undefined ? {} : { streams };
     return { record: buildResult({ epoch, lease, result, attempt, ...kept, ...about }), attempt };
@@ -169,6 +170,7 @@ export class Finishing {
     const { record, attempt } = await this.recordOf(lease, result, { files });
     const isHeld = record.length <= HELD_BYTES_MAX;
     const hasStage = this.hasStage(result) || !isHeld;
+    if (files.length > 0 || hasSpool(result) || !isHeld) await this.parts.staged.wait();
     try {
       if (hasStage) await corpus.seal(item, token, files, record, isHeld);
     } catch (error) {
@@ -270,6 +272,9 @@ export class Finishing {
     await corpus.publishFailure(item, token, record);
   }
 }
+
+const hasSpool = (result?: CommandResult): boolean =>
+  (result?.spooled?.stdout ?? result?.spooled?.stderr ?? null) !== null;
 
 /** As the ledger holds it: without its newline. */
 const textOf = (record: Uint8Array): string =>

@@ -116,6 +116,8 @@ export class JobWork {
         outdated,
         isFounded: view.cause.kind === 'founded',
         companyMs: () => this.work?.companyMs ?? 0,
+        // A limit is judged by what the ledger holds.
+        failuresWait: options.maxFailures === undefined,
         ...(options.snapshotEvery === undefined ? {} : { snapshotEvery: options.snapshotEvery }),
       },
       { directory, locks, clock, random, log },

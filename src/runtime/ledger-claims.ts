@@ -89,6 +89,11 @@ export class Claims {
     this.fitness.hasFailed(this.place.incarnation, failure, result.durationMs);
   }
 
+  /** So do own successes: failures with successes between them are no row. */
+  hasSucceeded(): void {
+    this.fitness.hasSucceeded(this.place.incarnation);
+  }
+
   private choiceOf(wish: Wish): Choice {
     const { incarnation, maxAttempts, clock, members } = this.place;
     const actor = { incarnation, members: members() };

@@ -30,7 +30,6 @@ import { TRANSACTION_BYTES_MAX } from '../protocol/limits.ts';
 import { TRANSACTION, type Transaction } from '../protocol/records.ts';
 import { pictureOf } from '../protocol/snapshot.ts';
 import { Compaction } from './compaction.ts';
-import { mayWait } from './company.ts';
 import type { LedgerContext, Submission } from './ledger-types.ts';
 import { evictedError } from './shard-errors.ts';
 import { acquireShardLock, releaseShardLock } from './shard-lock.ts';
@@ -136,7 +135,8 @@ export class ShardLog {
     // What is submitted together in one turn goes into one transaction.
     await Promise.resolve();
     while (this.#mayWrite) {
-      if (this.#queue.every(({ request }) => mayWait(request))) await this.#context.gather?.();
+      const gathering = this.#context.gather?.(this.#queue) ?? null;
+      if (gathering !== null) await gathering;
       try {
         await this.#writeOnce();
       } catch (error) {

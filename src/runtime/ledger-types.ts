@@ -41,6 +41,8 @@ export interface LedgerOptions extends LedgerView {
   readonly snapshotEvery?: number;
   /** How long a result may wait for others now. */
   readonly companyMs?: () => number;
+  /** Failures wait for others as results do; left out: they are written at once. */
+  readonly failuresWait?: boolean;
   /** A shard's lock is waited for this long; then its transaction is written without it. */
   readonly lockPatienceMs?: number;
   /** A file that is known to exist may stay invisible this long. */
@@ -60,8 +62,8 @@ export interface LedgerContext {
   readonly counters: LedgerCounters;
   /** True while no transaction may be begun: frozen, stopped or failed. */
   halted(): boolean;
-  /** Resolves when what has been asked is to be written. */
-  gather?(): Promise<void>;
+  /** Resolves when these requests are to be written; null: now. */
+  gather?(asked: readonly Submission[]): Promise<void> | null;
   /** Why the ledger has ended, or null. */
   ended(): Error | null;
   fail(error: unknown): void;

@@ -100,7 +100,8 @@ export class Ledger {
       lockPatienceMs: options.lockPatienceMs ?? LOCK_PATIENCE_MS_DEFAULT,
       visibilityPatienceMs: options.visibilityPatienceMs ?? VISIBILITY_PATIENCE_MS,
       counters: this.counters,
-      gather: () => this.company.wait(),
+      gather: (asked) =>
+        asked.every(({ request }) => mayWait(request, options)) ? this.company.wait() : null,
       halted: () => this.#holds.size > 0 || this.#end !== null,
       ended: () => this.#end,
       fail: (error) => this.#fail(error),
@@ -430,7 +431,7 @@ export class Ledger {
 
   #submit(log: ShardLog, request: Request): Promise<Outcome> {
     this.#checkAlive();
-    if (!mayWait(request)) this.company.hurry();
+    if (!mayWait(request, this.#options)) this.company.hurry();
     return log.submit(request);
   }
 

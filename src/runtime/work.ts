@@ -15,6 +15,7 @@ import type { OutputFile } from '../ports/corpus.ts';
 import type { Brought, BroughtInput, CommandResult } from '../ports/workers.ts';
 import { noCounters, type WorkCounters } from './attempt.ts';
 import { Ahead } from './ahead.ts';
+import { Company } from './company.ts';
 import { Filing } from './filing.ts';
 import { Finishing } from './finishing.ts';
 import { InputImport } from './input-import.ts';
@@ -29,6 +30,8 @@ import type { WorkContext } from './work-context.ts';
 
 /** Commands that end in the same moment share a transaction. */
 const COMPANY_MS = 80;
+/** The files of quick items share a sync. */
+const STAGED_MS = 300;
 
 export class Work {
   readonly counters: WorkCounters = noCounters();
@@ -42,6 +45,7 @@ export class Work {
   private readonly finishing: Finishing;
   private readonly filing: Filing;
   private readonly ahead: Ahead;
+  private readonly staged: Company;
   readonly shown: Shown;
   /** Read from the log, and in a view that is qualified. */
   private opened = false;
@@ -75,8 +79,10 @@ export class Work {
       masters: () => context.ledger.homes.masters,
       pending: () => context.ledger.counts().pending,
     });
+    this.staged = new Company(context.clock, () => (this.isStream ? STAGED_MS : 0));
     this.finishing = new Finishing(context, {
       counters,
+      staged: this.staged,
       filing: this.filing,
       shown: this.shown,
       needsOut: this.needsOut,
@@ -124,8 +130,11 @@ export class Work {
   /** How long a result may wait for others: longer while more of them are about to come. */
   get companyMs(): number {
     if (!this.isBusy) return 0;
-    const isStream = this.queue.length > 0 && !this.context.ledger.homes.isAnyHungry;
-    return isStream ? this.ahead.groupMs : COMPANY_MS;
+    return this.isStream ? this.ahead.groupMs : COMPANY_MS;
+  }
+
+  private get isStream(): boolean {
+    return !this.draining && this.queue.length > 0 && !this.context.ledger.homes.isAnyHungry;
   }
 
   private get runsFully(): boolean {
@@ -238,6 +247,7 @@ export class Work {
       this.track(this.start(worker, lease));
     }
     if (!this.isBusy) this.context.ledger.company.hurry();
+    if (!this.isStream) this.staged.hurry();
     if (this.queue.length > 0 && this.runsFully && this.ahead.isStuck) {
       this.ahead.noteStuck();
       this.track(this.releaseQueue());

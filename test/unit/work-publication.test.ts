@@ -41,7 +41,7 @@ const scene = () => {
   let commit: ((decision: { ok: true; phase: 'committing' }) => void) | null = null;
   const ledger: Partial<Ledger> = {
     counts: () => counts,
-    claims: { has: () => true, trouble: null } as Partial<Claims> as Claims,
+    claims: { has: () => true, trouble: null, hasSucceeded: () => {} } as Partial<Claims> as Claims,
     claim: async () => [lease],
     wasRevoked: () => false,
     company: { hurry: () => undefined } as Company,

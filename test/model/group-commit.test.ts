@@ -1,0 +1,69 @@
+/** Quick items share their transactions, also those that fail. In virtual time, so the counts are exact. */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { MasterOptions, MasterPorts } from '../../src/runtime/options.ts';
+import { simulate, type SimulatedCommand } from '../../src/sim/index.ts';
+import { outcomeOf, startMaster } from './cluster.ts';
+
+const ITEMS = 600;
+
+interface Counted {
+  readonly transactions: number;
+  readonly failed: number;
+  /** Masters that have rested. */
+  readonly resting: number;
+}
+
+const count = (
+  masters: number,
+  options: Partial<MasterOptions>,
+  command: SimulatedCommand,
+): Promise<Counted> =>
+  simulate({ seed: 'group commit', clients: masters }, async (world) => {
+    for (let item = 0; item < ITEMS; item += 1)
+      world.files.put(`input/${item}`, Buffer.from(`${item}`));
+    let transactions = 0;
+    const around = (ports: MasterPorts): MasterPorts => {
+      const { directory } = ports;
+      const createOnce = directory.createOnce.bind(directory);
+      directory.createOnce = (path, ...words) => {
+        if (path.includes('/ledger/')) transactions += 1;
+        return createOnce(path, ...words);
+      };
+      return ports;
+    };
+    const common = { size: masters, feedback: false, command: ['program', '{}'], maxAttempts: 1 };
+    const started = Array.from({ length: masters }, (_, rank) =>
+      startMaster(world, {
+        client: rank,
+        command,
+        around,
+        options: { ...common, rank, ...options },
+      }),
+    );
+    const [root] = (await Promise.all(started.map(({ exit }) => exit))).map(outcomeOf);
+    const resting = started.filter(({ events }) => events.some(({ kind }) => kind === 'resting'));
+    return { transactions, failed: root?.summary?.failed ?? 0, resting: resting.length };
+  });
+
+/** On each master the commands fail and succeed in turn. */
+const everyOther = (): SimulatedCommand => {
+  let begun = 0;
+  return () => ({ stdout: 'said', durationMs: 15, exitStatus: begun++ % 2 });
+};
+
+test('items of 15 ms of which half fail need a transaction for ten of them', async () => {
+  const { transactions, failed } = await count(1, {}, everyOther());
+  assert.equal(failed, ITEMS / 2);
+  assert.ok(transactions > 0 && transactions <= ITEMS / 10, `${transactions} transactions`);
+});
+
+test('failures that wait with successes between them let no master rest', async () => {
+  const { resting } = await count(2, {}, everyOther());
+  assert.equal(resting, 0);
+});
+
+test('--max-failures is not passed while failures wait for others', async () => {
+  const { failed } = await count(1, { maxFailures: { count: 20 } }, everyOther());
+  assert.ok(failed >= 20 && failed <= 22, `${failed} failed`);
+});
