@@ -15,7 +15,6 @@ export class Places {
   /** Those that are not free. Worker w has the places w, w + size, w + 2 size … */
   private readonly used = new Map<number, 'offered' | 'taken'>();
   private averageMs = 1_000;
-  private results = 0;
 
   constructor(size: number) {
     this.size = size;
@@ -37,7 +36,7 @@ export class Places {
     this.used.delete(place);
     // Given back: the command before it takes long.
     if (durationMs === null) this.averageMs = Math.max(this.averageMs, 4 * AHEAD_MS);
-    else this.averageMs += (durationMs - this.averageMs) / Math.min(++this.results, 8);
+    else this.averageMs += (durationMs - this.averageMs) / 8;
   }
 
   /** A place of this worker that may be given work now, and was not told to be. */

@@ -14,11 +14,16 @@ test('a worker has one place, and more while commands are quick', () => {
   const { places, first } = busy();
   assert.equal(first, 1);
   assert.equal(places.offer(1), null, 'nothing is known of the commands');
-  places.leave(1, 5);
+  places.leave(1, 1);
+  for (let turn = 0; turn < 40; turn++) {
+    assert.equal(places.offer(1), 1);
+    places.take(1);
+    places.leave(1, 1);
+  }
   assert.equal(places.offer(1), 1);
   assert.equal(places.offer(1), 3);
   assert.equal(places.workerOf(3), 1);
-  // The first command says that they take 5 ms: five fill the time for which some are kept waiting.
+  // Commands count as 5 ms by now: five fill the time for which some are kept waiting.
   assert.deepEqual(
     [1, 2, 3, 4].map(() => places.offer(1)),
     [5, 7, 9, null],
