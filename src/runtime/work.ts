@@ -30,8 +30,6 @@ import type { WorkContext } from './work-context.ts';
 
 /** Commands that end in the same moment share a transaction. */
 const COMPANY_MS = 80;
-/** The files of quick items share a sync. */
-const STAGED_MS = 300;
 
 export class Work {
   readonly counters: WorkCounters = noCounters();
@@ -79,7 +77,7 @@ export class Work {
       masters: () => context.ledger.homes.masters,
       pending: () => context.ledger.counts().pending,
     });
-    this.staged = new Company(context.clock, () => (this.isStream ? STAGED_MS : 0));
+    this.staged = new Company(context.clock, () => (this.isStream ? this.ahead.stagedMs : 0));
     this.finishing = new Finishing(context, {
       counters,
       staged: this.staged,
