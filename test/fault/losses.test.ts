@@ -23,6 +23,8 @@ const CASES = amount('FLOCKSTEP_LOSSES', 2, Infinity);
 const SEED = Number(process.env['FLOCKSTEP_FIRST_SEED'] ?? 1);
 /** Of one master while the other one lives: about as many as it has after the first execution. */
 const CALLS = amount('FLOCKSTEP_LOSSES', 0, 300);
+/** Most of such a job is waiting for the master that was killed. */
+const AT_ONCE = 4;
 const PHASES = ['before', 'half', 'after'] as const;
 
 /** Who survives that one survives most of what the others leave. */
@@ -72,17 +74,25 @@ describe('one master of two', { skip: notHere }, () => {
   const scratch = makeScratch();
   after(() => rmSync(scratch, { recursive: true, force: true, maxRetries: 5 }));
 
-  it('the other one loses nothing when it is killed at a call', async () => {
+  it('the other one loses nothing when it is killed at a call', async (context) => {
     const shim = buildShim(scratch);
     const found: string[] = [];
-    for (let index = 0; index < CALLS; index += 1) {
-      const call = index + 1;
-      const phase = PHASES[(call + SEED) % PHASES.length] ?? 'before';
-      const rank = call % 2 === 0 ? 0 : 1;
-      const { struck, faults } = await strikeOne({ rank, call, phase }, shim, join(scratch, 'job'));
-      if (faults.length > 0)
-        found.push(`master ${rank}, call ${call} (${struck}): ${faults.join('; ')}`);
-    }
+    let kills = 0;
+    const calls = Array.from({ length: CALLS }, (_, index) => index + 1).values();
+    const work = async (): Promise<void> => {
+      for (const call of calls) {
+        const phase = PHASES[(call + SEED) % PHASES.length] ?? 'before';
+        const rank = call % 2 === 0 ? 0 : 1;
+        const place = join(scratch, `job-${call}`);
+        const { struck, faults } = await strikeOne({ rank, call, phase }, shim, place);
+        if (struck !== '') kills += 1;
+        if (faults.length > 0)
+          found.push(`master ${rank}, call ${call} (${struck}): ${faults.join('; ')}`);
+      }
+    };
+    await Promise.all(Array.from({ length: AT_ONCE }, work));
+    context.diagnostic(`${kills} of ${CALLS} jobs came to their call`);
+    assert.ok(kills > 0, 'a master was killed');
     assert.deepEqual(found, []);
   });
 });
