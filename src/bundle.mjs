@@ -43,7 +43,7 @@ const nameModules = (program, read) => {
     try {
       const lines = read(new URL(program), 'utf8').split('\n');
       error.stack = error.stack.replaceAll(/([^ (]+):(\d+):\d+/g, (place, file, line) => {
-        if (file !== program) return place;
+        if (file !== program && !program.endsWith(`/${file}`)) return place;
         const name = lines.slice(0, line).findLast((text) => /^\/\/ \S+\.js$/.test(text));
         return `${place}, ${name?.slice(3)}`;
       });

@@ -7,6 +7,7 @@
  */
 import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
+import { basename } from 'node:path';
 import { Script } from 'node:vm';
 import { crc32 } from 'node:zlib';
 
@@ -25,16 +26,19 @@ export const codeFileOf = (script: URL): URL => new URL(script.href.replace(/\.j
 /** V8 compares only the length of the text, and believes the code. */
 const sumOf = (text: Buffer, code: Buffer): number => crc32(code, crc32(text));
 
-/** What `codeFileOf(script)` is to hold. */
+/** What `codeFileOf(script)` is to hold. Traces show the name that the code was compiled under, wherever it runs. */
 export const compiledCodeOf = (script: URL): Buffer => {
   const text = readFileSync(script);
-  const code = new Script(text.toString(), { filename: script.href }).createCachedData();
+  const filename = basename(script.pathname);
+  const code = new Script(text.toString(), { filename }).createCachedData();
   const sum = Buffer.alloc(SUM_BYTES);
   sum.writeUInt32LE(sumOf(text, code));
   return Buffer.concat([sum, code]);
 };
 
 const codeFor = (script: URL, text: Buffer): Buffer | undefined => {
+  // Compiled code counts nothing for a report of coverage.
+  if ((process.env['NODE_V8_COVERAGE'] ?? '') !== '') return undefined;
   try {
     const file = readFileSync(codeFileOf(script));
     const code = file.subarray(SUM_BYTES);

@@ -26,7 +26,9 @@ const loaded = (script: URL, expression: string, options: readonly string[] = []
     const script = new URL(${JSON.stringify(script.href)});
     process.stdout.write(String(${expression}));`;
   const words = [...options, '--input-type=module', '-e', program];
-  const { stdout, stderr } = spawnSync(process.execPath, words, { encoding: 'utf8' });
+  // Node hands its own setting of coverage on, unless the variable is there.
+  const env = { ...process.env, NODE_V8_COVERAGE: '' };
+  const { stdout, stderr } = spawnSync(process.execPath, words, { encoding: 'utf8', env });
   assert.equal(stderr, '');
   return stdout;
 };
@@ -35,6 +37,12 @@ const IS_REJECTED = 'compileScript(script).cachedDataRejected';
 
 test('the commands are loaded with the code that the build has compiled', () => {
   assert.equal(loaded(new URL('commands.js', LOADER), IS_REJECTED), 'false');
+});
+
+test('compiled code holds no path of the machine that has built it', (context) => {
+  const script = scriptOf(context);
+  const folder = new URL('.', script).pathname;
+  assert.ok(!readFileSync(codeFileOf(script)).includes(folder));
 });
 
 test('another text of the same length runs as it is written', (context) => {
