@@ -6,7 +6,7 @@ import { existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Shim } from '../../../src/testing/index.ts';
-import { faultsIn, lastOf, resultsBelow } from './judge.ts';
+import { faultsIn, lastOf, resultsBelow, shownIn } from './judge.ts';
 import { jobs, layOut, type Job } from './jobs.ts';
 import { runProgram } from './record.ts';
 
@@ -60,7 +60,10 @@ export const strikeOne = async (
     // Commands and the worker host are programs of their own, and live.
     shim.alone(rules, [`change kill ${phase} ${call} out/ cli/main.js`]);
     await until(() => shim.struck(rules).length > 0);
-    const results = resultsBelow(directory);
+    // A copy that is being written, or was cut short, has told nothing yet.
+    const results = new Map(
+      [...resultsBelow(directory)].filter(([, bytes]) => shownIn(bytes) !== null),
+    );
     const told = { results, items: new Set<string>(), count: 0, isOver: false };
     const before = { ran: ran(), told };
     const end = (await ends)[1 - rank];
