@@ -188,7 +188,7 @@ export const mutants: readonly Mutant[] = [
   // The ledger decides for files of {out} that are not on the disk.
   {
     name: 'unsynced-stage',
-    edits: [edit('fs/attempts.js', 'await this.syncStaged(attempt, paths);', '')],
+    edits: [edit('fs/attempts.js', 'await this.syncStaged(', 'void (')],
   },
   // An item is finished in the ledger while its line of the table is not on the disk.
   {
