@@ -72,8 +72,10 @@ export class Ahead {
     return GROUP_MS[this.place.asksServer() ? 'server' : 'local'];
   }
 
-  get stagedMs(): number {
-    return this.place.workers * STAGED_MS >= STAGED_ITEMS_MIN * this.averageMs ? STAGED_MS : 0;
+  /** `queued`: leases that are not begun. */
+  stagedMs(queued: number): number {
+    const ending = Math.min(queued, (this.place.workers * STAGED_MS) / Math.max(this.averageMs, 1));
+    return ending >= STAGED_ITEMS_MIN ? STAGED_MS : 0;
   }
 
   private get aheadMs(): number {

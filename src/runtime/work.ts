@@ -77,7 +77,9 @@ export class Work {
       masters: () => context.ledger.homes.masters,
       pending: () => context.ledger.counts().pending,
     });
-    this.staged = new Company(context.clock, () => (this.isStream ? this.ahead.stagedMs : 0));
+    this.staged = new Company(context.clock, () =>
+      this.isStream ? this.ahead.stagedMs(this.queue.length) : 0,
+    );
     this.finishing = new Finishing(context, {
       counters,
       staged: this.staged,

@@ -76,7 +76,7 @@ export const jobs: readonly Job[] = [
   job('again', [run('one'), run('two', '--rerun', 'changed')], { word: 'two' }),
   // So many items with files that they share one sync of the file system.
   job('table', [run('one', '--results', 'table')], {
-    inputs: Array.from({ length: 8 }, (_, index) => `files-${index + 1}`),
+    inputs: Array.from({ length: 16 }, (_, index) => `files-${index + 1}`),
   }),
   // Whose program is told of each item that it is done.
   job('client', [[client]]),
