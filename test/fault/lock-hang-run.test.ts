@@ -16,16 +16,26 @@ const LOCK_BOUND_MS = 6_000;
 /** Shutdown of workers and what a loaded machine adds. */
 const BOUND_MS = LOCK_BOUND_MS + 30_000;
 
+/** An old fresh name may have been removed since the listing. */
+const textAt = (path: string): string => {
+  try {
+    return readFileSync(path, 'latin1');
+  } catch {
+    return '';
+  }
+};
+
 /** The highest heartbeat in each register, by incarnation. */
 const heartbeats = (directory: string): Map<string, number> => {
   const found = new Map<string, number>();
   const registers = join(directory, 'registers');
-  const names = existsSync(registers) ? readdirSync(registers) : [];
-  // Beside them may stand places of fresh names.
-  for (const name of names.filter((each) => each.endsWith('.json'))) {
-    const text = readFileSync(join(registers, name), 'latin1');
-    const beats = [...text.matchAll(/"heartbeat":(\d+)/g)].map(([, digits]) => Number(digits));
-    found.set(name, Math.max(0, ...beats));
+  // On a busy machine a master may go over to fresh names, in a folder beside its register.
+  for (const name of readdirSync(registers, { recursive: true, encoding: 'utf8' })) {
+    const incarnation = /^([0-9a-f]{32}).*\.json$/.exec(name)?.[1];
+    if (incarnation === undefined) continue;
+    const beats = [...textAt(join(registers, name)).matchAll(/"heartbeat":(\d+)/g)];
+    const numbers = beats.map(([, digits]) => Number(digits));
+    found.set(incarnation, Math.max(found.get(incarnation) ?? 0, ...numbers));
   }
   return found;
 };
@@ -46,6 +56,8 @@ describe('a run whose locks begin to hang', { skip: shimMissing }, () => {
         cliArgv([
           ...['master', '--size', `${MASTERS}`, '--rank', `${rank}`, '--run-id', 'hang'],
           ...['--dir', directory, '--input', input, '--output', output, '--workers', '1'],
+          // Where reads are slow a heart beats eight times in the TTL: that must fit between two looks.
+          ...['--member-ttl', '12'],
           ...['--cluster-timeout', `${LOCK_BOUND_MS / 1000}`, '--json', '--'],
           ...['sh', '-c', 'echo $$ >> "$1"; sleep 0.1; cat "$2"', 'sh', witness, '{}'],
         ]),
