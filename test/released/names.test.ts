@@ -1,4 +1,4 @@
-/** Flags and exported names of release 818a2a4: lists beside this file. */
+/** Flags and exported names of the releases: lists beside this file. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { flockstep } from '../process/cli-helpers.ts';
@@ -7,7 +7,7 @@ import { rowsOf } from './support.ts';
 test('every command accepts its released flags', async (context) => {
   const rows = rowsOf('flags.txt');
   const commands = new Set(rows.map(([command]) => command ?? ''));
-  assert.equal(commands.size, 12);
+  assert.equal(commands.size, 16);
   const accepted = async (command: string, words: readonly string[]): Promise<string> => {
     // With --help a command does nothing, but an unknown flag is refused before that.
     const { status, stderr } = await flockstep(context, [command, ...words, '--help']).ended;

@@ -5,7 +5,7 @@ import { noticeOf, readTimes, setOf, SETS, testFiles, withMeasured } from '../su
 
 /** Of processor time, for all files together. Two processors share it, and some tests wait. */
 const QUICK_MAX_S = 260;
-const CI_MAX_S = 1_150;
+const CI_MAX_S = 1_450;
 
 const times = readTimes();
 const named = SETS.flatMap((set) => Object.keys(times[set]));

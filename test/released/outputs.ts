@@ -1,0 +1,101 @@
+/** Produces every output for programs from stored and new jobs, and collects the fields. */
+import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import type { TestContext } from 'node:test';
+import { readResults } from 'flockstep';
+import { startAgents } from '../process/agent-helpers.ts';
+import { flockstep, makeGround } from '../process/cli-helpers.ts';
+import { addValue, type Fields } from './fields.ts';
+import { filesBelow, folder } from './support.ts';
+
+const COLUMNS =
+  'input,#,status,exit,signal,duration,attempts,host,worker,start,last,reason,out,item,path';
+
+const COMMAND =
+  'case $1 in ok) echo out; echo >"$2/file";; exit) echo err >&2; exit 3;; *) kill -SEGV $$;; esac';
+
+/** Output of a command line by its words; no word holds a space. */
+type Print = (line: string, ...more: string[]) => Promise<string>;
+
+const printerIn =
+  (context: TestContext, cwd: string): Print =>
+  async (line, ...more) => {
+    const { stdout, stderr } = await flockstep(context, [...line.split(' '), ...more], { cwd })
+      .ended;
+    assert.notEqual(stdout, '', `${line}: ${stderr}`);
+    return stdout;
+  };
+
+const addLines = (fields: Fields, path: string, text: string): void => {
+  for (const line of text.trim().split('\n')) addValue(fields, path, JSON.parse(line));
+};
+
+/** Columns are text. */
+const addHeading = (fields: Fields, path: string, text: string, separator: string): void => {
+  for (const name of text.split(/\r?\n/)[0]?.split(separator) ?? [])
+    addValue(fields, `${path}.${name}`, '');
+};
+
+/** A job with a success, a failure and a crash. */
+export const addNewJob = async (context: TestContext, fields: Fields): Promise<void> => {
+  const { path } = makeGround(context, 0);
+  const print = printerIn(context, path);
+  writeFileSync(join(path, 'runs.csv'), 'end,size\nok,1\nexit,2\ncrash,3\n');
+  const run = 'run --table runs.csv --output out --max-attempts 1 --joblog joblog --json -- sh -c';
+  addValue(fields, 'run', JSON.parse(await print(run, COMMAND, 'sh', '{end}', '{out}')));
+  addHeading(fields, 'joblog', readFileSync(join(path, 'joblog'), 'utf8'), '\t');
+  addHeading(fields, 'results-csv', await print('results out --csv'), ',');
+  addLines(fields, 'results-jsonl', await print('results out --jsonl'));
+  addLines(fields, 'results-columns', await print(`results out --jsonl --columns ${COLUMNS}`));
+  addLines(fields, 'logs', await print('logs --output out --failed --json'));
+  addValue(fields, 'why', JSON.parse(await print('why out --json')));
+  for await (const result of readResults({ output: join(path, 'out') }))
+    addValue(fields, 'readResults', result);
+  for (const part of ['results', 'failures'])
+    for (const file of filesBelow(join(path, 'out', part)).filter((name) => name.endsWith('.json')))
+      addValue(fields, `${part}-file`, JSON.parse(readFileSync(file, 'utf8')));
+};
+
+const READERS = [
+  'status out',
+  'leases list out/.flockstep',
+  'verify out/.flockstep --output out',
+  'inspect out/.flockstep/views/1.json',
+  'gc --output out --member-ttl 2',
+  'qualify --dir proof --create --size 1',
+  'doctor .',
+  'explain',
+];
+
+/** A killed job has masters, leases and a failure to report. */
+export const addStoredJob = async (context: TestContext, fields: Fields): Promise<void> => {
+  const { path } = makeGround(context, 0);
+  execFileSync('tar', ['xzf', join(folder, 'state-e16a3be.tgz'), '-C', path]);
+  const print = printerIn(context, join(path, 'killed'));
+  for (const line of READERS)
+    addValue(fields, line.split(' ')[0] ?? '', JSON.parse(await print(line, '--json')));
+};
+
+/** One agent that is asked for everything that needs no second master. */
+export const addAgent = async (context: TestContext, fields: Fields): Promise<void> => {
+  const [agent] = await startAgents(context, makeGround(context, 0), 1, ['--json']);
+  assert.ok(agent !== undefined);
+  await agent.ask({ type: 'publish', name: 'first', content: 'text' });
+  await agent.ask({ type: 'exchange', kind: 'barrier', payload: 1 });
+  await agent.ask({ type: 'send', to: 0, tag: 1, data: 'text' });
+  await agent.ask({ type: 'probe' });
+  await agent.ask({ type: 'receive' });
+  await agent.ask({ type: 'call', peer: 0, procedure: 'flockstep.vote', arguments: {} });
+  await agent.ask({ type: 'send', to: 9, tag: 1, data: 'text' });
+  agent.line('no request');
+  agent.say({ type: 'claim', count: 1 });
+  const item = await agent.next('item');
+  agent.say({ type: 'complete', item: item.item, token: item.token, stdout: 'done' });
+  const settled = await agent.next('settled');
+  agent.say({ type: 'claim', count: 1 });
+  assert.equal(await agent.ended, 0, agent.words);
+  for (const message of [item, settled, ...agent.told])
+    addValue(fields, `agent(${message.type})`, message);
+};

@@ -1,0 +1,228 @@
+/**
+ * Jobs of every released format resume without running a finished item again, wherever they are.
+ *
+ * Each job is unpacked at another path than the one at which it was stored. It runs there until it is
+ * stopped, changes its place once more, and then runs to its end. The second change also covers the
+ * records that the present code has added to the job.
+ */
+import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
+import {
+  cpSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
+import { join, resolve } from 'node:path';
+import { describe, it, type TestContext } from 'node:test';
+import { readResults, type ItemResult } from 'flockstep';
+import { flockstep, reportIn, waitUntil, type Running } from '../process/cli-helpers.ts';
+import { isLong } from '../support/long.ts';
+import { MountGround, mountsMissing } from '../support/mounts.ts';
+import { folder } from './support.ts';
+
+/** Where a command line finds a job. */
+interface Place {
+  readonly cwd: string;
+  /** The directory that holds the inputs, as a prefix of their paths. */
+  readonly inputs: string;
+  readonly output: string;
+}
+
+interface StoredJob {
+  readonly archive: string;
+  readonly name: string;
+  readonly words: (place: Place) => string[];
+  readonly stdin?: (place: Place, names: readonly string[]) => string;
+  /** Items that had ended when the job was stored. */
+  readonly finished: number;
+  /** At its end. */
+  readonly done: number;
+  readonly failed: number;
+}
+
+const COMMAND = ['--max-attempts', '2', '--', '../cmd.sh', '{}', '{out}'];
+const ofDirectory = ({ inputs }: Place): string[] => ['--input', `${inputs}in`, ...COMMAND];
+const FORMAT_1 = { archive: 'state-818a2a4.tgz', words: ofDirectory };
+const FORMAT_2 = { archive: 'state-e16a3be.tgz', words: ofDirectory };
+
+const JOBS: readonly StoredJob[] = [
+  { ...FORMAT_1, name: 'finished', finished: 40, done: 36, failed: 4 },
+  { ...FORMAT_1, name: 'interrupted', finished: 18, done: 54, failed: 6 },
+  { ...FORMAT_1, name: 'killed', finished: 25, done: 54, failed: 6 },
+  {
+    archive: 'state-818a2a4-more.tgz',
+    name: 'grown',
+    words: () => ['--input', '-', '--feedback', '--shards', '2', ...COMMAND],
+    stdin: ({ inputs }, names) => names.map((name) => `${inputs}in/${name}\n`).join(''),
+    finished: 20,
+    done: 40,
+    failed: 4,
+  },
+  { ...FORMAT_2, name: 'finished', finished: 40, done: 36, failed: 4 },
+  { ...FORMAT_2, name: 'interrupted', finished: 20, done: 54, failed: 6 },
+  { ...FORMAT_2, name: 'killed', finished: 28, done: 54, failed: 6 },
+  {
+    ...FORMAT_2,
+    name: 'table',
+    words: ({ inputs }) => [
+      ...['--table', `${inputs}runs.csv`, '--results', 'table'],
+      ...['--', 'sh', '-c', 'sleep 0.15; echo "$1 x $2"', 'sh', '{rate}', '{size}'],
+    ],
+    finished: 33,
+    done: 60,
+    failed: 0,
+  },
+  {
+    ...FORMAT_2,
+    name: 'tree',
+    words: ({ inputs }) => [
+      ...['--input', `${inputs}in`, '--feedback'],
+      ...['--', '../tree.sh', '{}', '{out}'],
+    ],
+    finished: 22,
+    done: 63,
+    failed: 0,
+  },
+];
+
+interface Relocation {
+  readonly title: string;
+  readonly needsMounts?: true;
+  /** The archive is unpacked in `first` below the ground. */
+  readonly apply: (ground: MountGround, name: string) => Place;
+}
+
+const relativeTo = (cwd: string): Place => ({ cwd, inputs: '', output: 'out' });
+const absolute = (cwd: string): Place => ({ cwd, inputs: `${cwd}/`, output: join(cwd, 'out') });
+
+const RELOCATIONS: readonly Relocation[] = [
+  {
+    title: 'moved',
+    apply: ({ root }, name) => {
+      renameSync(join(root, 'first'), join(root, 'second'));
+      return relativeTo(join(root, 'second', name));
+    },
+  },
+  {
+    title: 'copied and then deleted',
+    apply: ({ root }, name) => {
+      cpSync(join(root, 'first'), join(root, 'second'), { recursive: true });
+      rmSync(join(root, 'first'), { recursive: true });
+      return absolute(join(root, 'second', name));
+    },
+  },
+  {
+    title: 'under a second mount point',
+    needsMounts: true,
+    apply: (ground, name) => {
+      assert.equal(ground.mount('second', ['--bind', join(ground.root, 'first')]), '');
+      return absolute(join(ground.root, 'second', name));
+    },
+  },
+  {
+    title: 'behind a symbolic link',
+    apply: ({ root }, name) => {
+      symlinkSync('first', join(root, 'second'));
+      return absolute(join(root, 'second', name));
+    },
+  },
+  {
+    title: 'with inputs and output moved apart',
+    apply: ({ root }, name) => {
+      const cwd = join(root, 'first', name);
+      renameSync(join(cwd, 'out'), join(root, 'output'));
+      renameSync(cwd, join(root, 'inputs'));
+      mkdirSync(cwd);
+      return { cwd, inputs: `${root}/inputs/`, output: join(root, 'output') };
+    },
+  },
+];
+
+/** Executions before the first run is stopped. */
+const BEFORE_STOP = 4;
+
+/**
+ * Every stored command calls `sleep` once. This one records the item instead, so that the commands stay
+ * as they were stored, and it holds the later executions of the first run until that run is stopped.
+ */
+const sleepScript = (root: string): string => `#!/bin/sh
+echo "$FLOCKSTEP_ITEM" >>"${root}/ran"
+[ "$(wc -l <"${root}/ran")" -ge ${BEFORE_STOP} ] || exit 0
+PATH=\${PATH#*:}
+while [ -e "${root}/held" ]; do sleep 0.05; done
+`;
+
+const endedItems = async (output: string): Promise<ItemResult[]> => {
+  const results: ItemResult[] = [];
+  for await (const result of readResults({ output })) results.push(result);
+  return results;
+};
+
+const resume = async (context: TestContext, job: StoredJob, move: Relocation): Promise<void> => {
+  const ground = new MountGround(context);
+  const { root } = ground;
+  for (const name of ['first', 'bin']) mkdirSync(join(root, name));
+  execFileSync('tar', ['xzf', join(folder, job.archive), '-C', join(root, 'first')]);
+  writeFileSync(join(root, 'bin/sleep'), sleepScript(root), { mode: 0o755 });
+  for (const name of ['ran', 'held']) writeFileSync(join(root, name), '');
+  const ran = (): string[] => readFileSync(join(root, 'ran'), 'utf8').split('\n').slice(0, -1);
+
+  const first = relativeTo(join(root, 'first', job.name));
+  const names = job.stdin === undefined ? [] : readdirSync(join(first.cwd, 'in')).toSorted();
+  const run = (place: Place): Running => {
+    const options = ['--output', place.output, '--workers', '2', '--member-ttl', '5', '--json'];
+    return flockstep(context, ['run', ...options, ...job.words(place)], {
+      cwd: place.cwd,
+      environment: { PATH: `${root}/bin:${process.env['PATH']}` },
+      stdin: job.stdin?.(place, names) ?? '',
+    });
+  };
+  const stored = await endedItems(join(first.cwd, 'out'));
+  assert.equal(stored.length, job.finished);
+
+  const stopped = run(first);
+  const hasEnded = (): boolean => stopped.child.exitCode !== null;
+  await waitUntil(() => ran().length >= BEFORE_STOP || hasEnded(), 'the first executions');
+  stopped.child.kill('SIGTERM');
+  rmSync(join(root, 'held'));
+  const { status, stderr } = await stopped.ended;
+  assert.equal(status, job.name === 'finished' ? 1 : 75, stderr);
+
+  const second = move.apply(ground, job.name);
+  const ended = await run(second).ended;
+  assert.equal(ended.status, job.failed === 0 ? 0 : 1, ended.stderr);
+  const { items, published, failed, remaining } = reportIn(ended);
+  assert.deepEqual(
+    [items, published, failed, remaining],
+    [job.done + job.failed, job.done, job.failed, 0],
+  );
+
+  const results = await endedItems(resolve(second.cwd, second.output));
+  assert.equal(results.length, items);
+  const executions = ran();
+  for (const { item, name, status: outcome, lastLine } of results) {
+    const count = executions.filter((each) => each === item).length;
+    const before = stored.find((each) => each.item === item);
+    if (before !== undefined)
+      assert.deepEqual([name, count, outcome, lastLine], [name, 0, before.status, before.lastLine]);
+    else if (outcome === 'done') assert.equal(count, 1, `executions of ${name}`);
+    else assert.ok(count === 1 || count === 2, `${count} executions of ${name}`);
+  }
+};
+
+// Most of the time of a killed job is the wait for its dead masters.
+describe('a stored job runs no finished item again', { concurrency: 3 }, () => {
+  for (const [jobIndex, job] of JOBS.entries())
+    for (const [moveIndex, move] of RELOCATIONS.entries()) {
+      if (!isLong && (jobIndex + 1) % RELOCATIONS.length !== moveIndex) continue;
+      const skip = move.needsMounts === true && mountsMissing;
+      it(`${job.name} of ${job.archive}, ${move.title}`, { skip }, (context) =>
+        resume(context, job, move),
+      );
+    }
+});
