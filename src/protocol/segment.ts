@@ -11,3 +11,9 @@ export const segmentStart = (name: string): number => {
   const found = /^([1-9][0-9]{0,15})-[0-9a-f]{32}$/.exec(name);
   return found === null ? 0 : Number(found[1]);
 };
+
+/** Number of the last transaction that a snapshot covers; 0 for a name that is none. */
+export const snapshotNumber = (name: string): number => {
+  const found = /^snapshot-([1-9][0-9]{0,15})\.jsonl$/.exec(name);
+  return found === null ? 0 : Number(found[1]);
+};

@@ -20,17 +20,16 @@ import { openRecord, type RecordKind } from '../protocol/envelope.ts';
 import type { ItemState } from '../protocol/lease.ts';
 import { layout } from '../protocol/layout.ts';
 import { shardOf, type ShardState } from '../protocol/ledger.ts';
-import { segmentStart } from '../protocol/segment.ts';
+import { segmentStart, snapshotNumber } from '../protocol/segment.ts';
 import { RECORD_BYTES_MAX, SNAPSHOT_BYTES_MAX, TRANSACTION_BYTES_MAX } from '../protocol/limits.ts';
 import { outputLayout } from '../protocol/output-layout.ts';
 import { JOB, TRANSACTION, VIEW, type Job, type View } from '../protocol/records.ts';
 import { RESULT, RESULT_BYTES_MAX, type Result } from '../protocol/result.ts';
 import { decodeSnapshot } from '../protocol/snapshot.ts';
 import { latestViewNumber } from '../protocol/view.ts';
-import { isEndingsName } from './endings.ts';
+import { damagedEndings, isEndingsName } from './endings.ts';
 import { auditEvidence } from './evidence.ts';
 import { latestInTables, TABLE_NAME } from './result-tables.ts';
-import { snapshotNumber } from './snapshots.ts';
 
 export type Readable = Pick<SharedDirectory, 'readFresh' | 'listFresh' | 'hostPath'>;
 
@@ -229,7 +228,10 @@ const auditedShard = (
     },
     views,
   );
-  return { state: audited.state, findings: [...foreign, ...audited.findings] };
+  const named = new Set(audited.findings.map(({ path }) => path));
+  // The audit of the log begins at a snapshot, but `results` also reads what lies before it.
+  const older = damagedEndings(directory, { epoch, shard }).filter(({ path }) => !named.has(path));
+  return { state: audited.state, findings: [...foreign, ...audited.findings, ...older] };
 };
 
 const restoredAt = (

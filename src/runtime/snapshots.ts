@@ -16,7 +16,7 @@
 import { FlockstepError, isFlockstepError, messageOf } from '../errors.ts';
 import { layout } from '../protocol/layout.ts';
 import { type ShardState } from '../protocol/ledger.ts';
-import { segmentStart } from '../protocol/segment.ts';
+import { segmentStart, snapshotNumber } from '../protocol/segment.ts';
 import { SNAPSHOT_BYTES_MAX } from '../protocol/limits.ts';
 import { decodeSnapshot, encodeSnapshot, type ShardPicture } from '../protocol/snapshot.ts';
 import { keepEndings } from './endings.ts';
@@ -27,11 +27,6 @@ import { repeated } from './patience.ts';
 const SLICE_MS = 10;
 
 const RETIRED = 'retired-';
-
-export const snapshotNumber = (name: string): number => {
-  const found = /^snapshot-([1-9][0-9]{0,15})\.jsonl$/.exec(name);
-  return found === null ? 0 : Number(found[1]);
-};
 
 type Context = Pick<LedgerContext, 'ports' | 'epoch' | 'shards' | 'ended'>;
 
@@ -131,11 +126,11 @@ export class Snapshots {
     for (const name of (await this.list()) ?? []) {
       const start = segmentStart(name);
       if (start === 0 || start > number) continue;
-      await keepEndings(directory, { epoch, shard, segment: name }, pace);
-      await directory.retire(
-        layout.segment(epoch, shard, name),
-        layout.retiredSegment(epoch, shard, name),
-      );
+      const path = layout.segment(epoch, shard, name);
+      if (await keepEndings(directory, { epoch, shard, segment: name }, pace))
+        await directory.retire(path, layout.retiredSegment(epoch, shard, name));
+      // The server refuses this if the segment only looks empty from here.
+      else await directory.removeDirectory(path);
     }
     for (const name of (await this.list()) ?? []) {
       const covers = snapshotNumber(name);

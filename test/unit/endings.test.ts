@@ -24,8 +24,9 @@ test('I8: a segment that is retired while it is read has left its endings', () =
   const folder = layout.shard(EPOCH, 0);
   let isRetired = false;
   const directory = {
+    hostPath: (path: string): string => path,
     listFresh: (path: string): string[] | null => {
-      if (path === folder) return isRetired ? ['endings-1.json'] : [SEGMENT];
+      if (path === folder) return isRetired ? ['endings-1.json'] : [SEGMENT, 'snapshot-9.jsonl'];
       isRetired = true;
       return null;
     },
