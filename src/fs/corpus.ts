@@ -94,7 +94,7 @@ export class RealCorpus implements CorpusPort {
       },
       options.store ?? new InputStore({ root: directory, epoch, bytesMax }),
     );
-    const group = new GroupSync(output);
+    const group = new GroupSync();
     const budgets = {
       outputFilesMax: options.outputFilesMax ?? OUTPUT_FILES_MAX_DEFAULT,
       outputBytesMax: options.outputBytesMax ?? OUTPUT_BYTES_MAX_DEFAULT,
@@ -148,7 +148,8 @@ export class RealCorpus implements CorpusPort {
     return this.attempts.spooled(item, token);
   }
 
-  publishFailure(item: string, token: number, record: Uint8Array): Promise<void> {
+  async publishFailure(item: string, token: number, record: Uint8Array): Promise<void> {
+    await this.attempts.seal(item, token, record, true);
     return this.publication.publishFailure(item, token, record);
   }
 

@@ -94,9 +94,7 @@ export class ResultFiles implements ResultPlace {
   async put({ item, token, record }: PutResult): Promise<'published' | 'duplicate'> {
     const path = this.at(outputLayout.result(item));
     await this.makeDirectory(dirname(path));
-    // Where each file needs a sync of its own, that costs least while the file is open.
-    const flush = !this.group.isWhole;
-    const isCreated = await this.create(path, record, flush);
+    const isCreated = await this.create(path, record);
     if (!isCreated) {
       const visible = this.read(item);
       if (visible === null || Buffer.compare(visible, record) !== 0) {
@@ -109,7 +107,7 @@ export class ResultFiles implements ResultPlace {
         await this.replace(path, record);
       }
     }
-    if (isCreated && flush) this.noteDirectory(dirname(path));
+    if (isCreated) this.noteDirectory(dirname(path));
     else await this.note(path, record);
     return 'published';
   }
@@ -164,13 +162,13 @@ export class ResultFiles implements ResultPlace {
   }
 
   /** False when the name is taken. */
-  private async create(path: string, record: Uint8Array, flush: boolean): Promise<boolean> {
+  private async create(path: string, record: Uint8Array): Promise<boolean> {
     try {
-      await writeFileAsync(path, record, { flag: 'wx', mode: FILE_MODE, flush });
+      await writeFileAsync(path, record, { flag: 'wx', mode: FILE_MODE, flush: true });
       return true;
     } catch (error) {
       if (errnoOf(error) === 'EEXIST') return false;
-      if (flush) this.doubtful.set(path, record);
+      this.doubtful.set(path, record);
       await this.dropPart(path, record);
       throw storeError('write', path, error);
     }

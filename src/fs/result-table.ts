@@ -155,14 +155,17 @@ export class ResultTable implements ResultPlace {
   settle(): Promise<void> {
     return this.turns.run(async () => {
       await this.files.settle();
-      const { directories } = this;
-      this.directories = new Set();
-      try {
-        await this.tables.results.settle((files) => this.group.sync({ files, directories }));
-      } catch (error) {
-        for (const path of directories) this.directories.add(path);
-        throw error;
-      }
+      // Directories are taken late: after a failed sync the table first moves to a new file.
+      await this.tables.results.settle(async (files) => {
+        const { directories } = this;
+        this.directories = new Set();
+        try {
+          await this.group.sync({ files, directories });
+        } catch (error) {
+          for (const path of directories) this.directories.add(path);
+          throw error;
+        }
+      });
     });
   }
 }

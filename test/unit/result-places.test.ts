@@ -44,13 +44,12 @@ interface Scene {
   failNext(): void;
 }
 
-const sceneOf = (context: TestContext, how: 'files' | 'table', isWhole = true): Scene => {
+const sceneOf = (context: TestContext, how: 'files' | 'table'): Scene => {
   const root = mkdtempSync(join(tmpdir(), 'flockstep-test-'));
   context.after(() => rmSync(root, { recursive: true, force: true }));
   const synced: string[][] = [];
   let fails = false;
   const group = {
-    isWhole,
     sync: async ({ files }: Unsynced) => {
       const isFailing = fails;
       fails = false;
@@ -62,21 +61,6 @@ const sceneOf = (context: TestContext, how: 'files' | 'table', isWhole = true): 
   const place = how === 'files' ? files : new ResultTable(root, { epoch: EPOCH, group, files });
   return { root, place, synced, failNext: () => void (fails = true) };
 };
-
-test('after a failed sync a result stands in a new file before it counts as durable', async (t) => {
-  const { root, place, synced, failNext } = sceneOf(t, 'files');
-  const path = join(root, 'results', 'ab', `${ITEM}.json`);
-  assert.equal(await place.put({ item: ITEM, token: 1, record: recordOf(1) }), 'published');
-  const { ino } = statSync(path);
-  failNext();
-  await assert.rejects(place.settle(), /EIO/);
-  await place.settle();
-  assert.notEqual(statSync(path).ino, ino);
-  assert.deepEqual(synced, [[path]]);
-  assert.deepEqual(readFileSync(path), Buffer.from(recordOf(1)));
-  await place.settle();
-  assert.equal(synced.length, 1, 'what is durable is not synced again');
-});
 
 test('a file that was cut short is replaced without a word, a later result is not', async (t) => {
   const { root, place } = sceneOf(t, 'files');
@@ -119,8 +103,8 @@ test('a table holds a line for each result, and all of them again after a failed
   );
 });
 
-test('where files are synced one by one, a result is synced as it is written; after a failure it is written anew', async (t) => {
-  const { root, place, synced } = sceneOf(t, 'files', false);
+test('a result is synced as it is written; after a failure it is written anew', async (t) => {
+  const { root, place, synced } = sceneOf(t, 'files');
   const fsync = t.mock.method(fs, 'fsync');
   const other = 'cd'.repeat(32);
   await place.put({ item: other, token: 1, record: recordOf(1, other) });
