@@ -23,6 +23,7 @@ import {
   type RenewalManifest,
   type Roster,
   type Round,
+  type Sources,
   type Transaction,
   type View,
 } from '../protocol/records.ts';
@@ -112,6 +113,21 @@ export const tellJob = (job: Job): Told =>
     fact('begun by', job.incarnation),
     fact('an item is', job.items === 'named' ? 'a name and its content' : 'a content'),
   ]);
+
+export const tellSources = ({ number, roots, tables }: Sources): Told =>
+  told(
+    `number ${number}: ${plural(roots.length, 'input root')}, ${plural(tables.length, 'table')}`,
+    [
+      ...roots
+        .slice(0, ITEMS_SHOWN)
+        .map(({ origin, path, selection }) =>
+          fact('root', printable(`${path}, as ${origin}/, last named in selection ${selection}`)),
+        ),
+      ...tables
+        .slice(0, ITEMS_SHOWN)
+        .map((columns) => fact('columns', printable(columns.join(', ')))),
+    ],
+  );
 
 export const tellRound = (round: Round): Told =>
   told(`${round.round}, ${round.rerun === null ? 'what is left' : `${round.rerun} items again`}`, [

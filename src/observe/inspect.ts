@@ -13,6 +13,7 @@ import {
   EVIDENCE_BYTES_MAX,
   RECORD_BYTES_MAX,
   REGISTER_PAGE_BYTES,
+  SOURCES_BYTES_MAX,
   TRANSACTION_BYTES_MAX,
 } from '../protocol/limits.ts';
 import {
@@ -26,6 +27,7 @@ import {
   RENEWAL_MANIFEST,
   ROSTER,
   ROUND,
+  SOURCES,
   TRANSACTION,
   VIEW,
 } from '../protocol/records.ts';
@@ -44,6 +46,7 @@ import {
   tellResult,
   tellRoster,
   tellRound,
+  tellSources,
   tellTransaction,
   tellView,
 } from './inspect-records.ts';
@@ -128,13 +131,17 @@ const ROWS: ReadonlyMap<string, Row> = new Map<string, Row>([
   mail('call', CALL, tellCall),
   mail('reply', REPLY, tellReply),
   ...FRAMES.map((schema): [string, Row] => [schema, REGISTER_ROW]),
-  [OVERVIEW.schema, { kind: 'overview', bytesMax: RECORD_BYTES_MAX, tell: tellOverview }],
+  ...[OVERVIEW.schema, ...(OVERVIEW.older ?? [])].map((schema): [string, Row] => [
+    schema,
+    { kind: 'overview', bytesMax: RECORD_BYTES_MAX, tell: tellOverview },
+  ]),
   [PROOF.schema, { kind: 'register of a proof', bytesMax: RECORD_BYTES_MAX, tell: tellProof }],
   ...sealed('roster record', ROSTER, tellRoster),
   ...sealed('view', VIEW, tellView),
   ...sealed('abort record', ABORT, tellAbort),
   ...sealed('job', JOB, tellJob),
   ...sealed('round of a job', ROUND, tellRound),
+  ...sealed('sources of a job', SOURCES, tellSources, SOURCES_BYTES_MAX),
   ...sealed('renewal manifest', RENEWAL_MANIFEST, tellManifest),
   ...sealed('nonce', NONCE, tellNonce),
   ...sealed('transaction', TRANSACTION, tellTransaction, TRANSACTION_BYTES_MAX),

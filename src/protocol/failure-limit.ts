@@ -7,7 +7,7 @@ export type MaxFailures = { readonly count: number } | { readonly percent: numbe
 /** Of fewer items a part says little. */
 const ENDED_MIN = 20;
 
-type Ended = Pick<LedgerCounts, 'done' | 'failed'>;
+type Ended = Pick<LedgerCounts, 'done' | 'failed' | 'failedBefore'>;
 
 export class FailureLimit {
   private readonly limit: MaxFailures;
@@ -19,8 +19,10 @@ export class FailureLimit {
   }
 
   /** Why the job is to be stopped, or ''. */
-  look({ done, failed }: Ended): string {
+  look({ done, failedBefore = 0, ...counts }: Ended): string {
     const { limit } = this;
+    // Failures of earlier runs come back into the counts while the inputs are listed.
+    const failed = counts.failed - failedBefore;
     this.before = {
       done: Math.min(done, this.before?.done ?? done),
       failed: Math.min(failed, this.before?.failed ?? failed),

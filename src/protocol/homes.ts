@@ -4,7 +4,7 @@
  * Guarantee: each shard has exactly one voucher, whatever the numbers of members and shards are.
  */
 import type { ShardState } from './ledger.ts';
-import { countsOf, type LedgerCounts } from './ledger-summary.ts';
+import { countsOf, selectionCounts, type LedgerCounts } from './ledger-summary.ts';
 import type { Frame } from './records.ts';
 
 /** What a register says of its master's work. */
@@ -74,7 +74,7 @@ export const homeOf = (states: readonly ShardState[]): HomeWord => {
 
 export const sumOf = (parts: readonly LedgerCounts[]): LedgerCounts => {
   const sum = (key: keyof LedgerCounts): number =>
-    parts.reduce((total, part) => total + part[key], 0);
+    parts.reduce((total, part) => total + (part[key] ?? 0), 0);
   return {
     items: sum('items'),
     pending: sum('pending'),
@@ -82,6 +82,7 @@ export const sumOf = (parts: readonly LedgerCounts[]): LedgerCounts => {
     committing: sum('committing'),
     done: sum('done'),
     failed: sum('failed'),
+    ...selectionCounts(sum),
   };
 };
 

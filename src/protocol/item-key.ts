@@ -2,7 +2,8 @@
  * What an item is called in the ledger, under `results/` and wherever else an item is meant.
  *
  * The first item of a content has the content's SHA-256 as its key, so that a result is found by the
- * content alone. Its twins, which have another name and the same content, have a key of both.
+ * content alone. Its twins, which have another identity (item-input.ts) and the same content, have a key
+ * of both.
  */
 import { createHash, hash } from 'node:crypto';
 

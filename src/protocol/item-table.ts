@@ -3,20 +3,24 @@
  * into pages of bytes, without an object for each.
  *
  *   done item = row of 60 bytes: key (32) ‖ token (4) ‖ 1 + index of its record, or 0 (4)
- *               ‖ round (4) ‖ digest of its name (16)
+ *               ‖ round (4) ‖ digest of its identity (16)
+ *               ‖ a mark of 12 bytes: selection and superseded (4) ‖ digest of size and time (8)
  *               ‖ an entry of 4 bytes in a hash index that is between 3/8 and 3/4 full
  *               ‖ 32 bytes of its record if it had a result
  *
  * Guarantee: of a done item key, token, record, round and a digest of the name are kept, whatever it was
  * before: what is needed to know its input again, to judge a late word about it, and to check its result.
- * Rows are only added, so a count of rows is a picture of the table at that time; an item that is done
- * once more has a new row, and the last one counts.
+ * Rows are only added, so a count of rows and a copy of the marks are a picture of the table at that time;
+ * an item that is done once more has a new row, and the last one counts.
  *
  * Not kept of a done item: its name, size, parent, owner and attempts.
  */
 import { check } from './check.ts';
+import { identityOf } from './item-input.ts';
 import { NAME_DIGEST_BYTES, nameDigest } from './item-key.ts';
 import type { ItemState } from './lease.ts';
+import { MARK_BYTES, readMark, writeMark } from './row-mark.ts';
+import { isSelected } from './selection.ts';
 
 const ID_BYTES = 32;
 const RECORD_BYTES = 32;
@@ -26,6 +30,8 @@ export const ROW_BYTES = NAME_AT + NAME_DIGEST_BYTES;
 const PAGE_ROWS = 4096;
 const INDEX_SLOTS_MIN = 64;
 const TOKEN_MAX = 0xffff_ffff;
+/** Stands for the identity of an item that a program brought. No input has a NUL in its name. */
+const BROUGHT = nameDigest('\0brought');
 
 /** Pages of equal entries; the first ones never move. */
 class Pages {
@@ -59,13 +65,14 @@ export interface DoneRow {
   readonly record: Uint8Array | null;
   /** 0: by a release that knew no rounds. */
   readonly round: number;
-  /** Digest of it; zeros of an adopted item, and of one without a name. */
+  /** Digest of its identity; zeros of an item that a command left, and of one without a name. */
   readonly name: Uint8Array;
 }
 
 export class DoneTable {
   private readonly rows = new Pages(ROW_BYTES);
   private readonly records = new Pages(RECORD_BYTES);
+  private readonly marks = new Pages(MARK_BYTES);
   private index = new Uint32Array(INDEX_SLOTS_MIN);
   private readonly wanted = Buffer.alloc(ID_BYTES);
   /** Rows of items that have a later one. */
@@ -83,7 +90,8 @@ export class DoneTable {
   /** Bytes held, for measurements. */
   get bytes(): number {
     const { rows, records, index } = this;
-    const pages = rows.pages.length * ROW_BYTES + records.pages.length * RECORD_BYTES;
+    const pages =
+      rows.pages.length * (ROW_BYTES + MARK_BYTES) + records.pages.length * RECORD_BYTES;
     return pages * PAGE_ROWS + index.byteLength;
   }
 
@@ -101,6 +109,7 @@ export class DoneTable {
     if (earlier === row.token) return false;
     if (before < 0 && 4 * (this.count + 1) > 3 * this.index.length) this.grow();
     const entry = this.rows.add();
+    this.marks.add();
     const [page, at] = this.rows.at(entry);
     page.set(row.id, at);
     page.writeUInt32BE(row.token, at + ID_BYTES);
@@ -122,6 +131,17 @@ export class DoneTable {
       round: page.readUInt32BE(at + ROUND_AT),
       name: page.subarray(at + NAME_AT, at + ROW_BYTES),
     };
+  }
+
+  /** The mark of a row, to be read or written in place (row-mark.ts). */
+  mark(entry: number): Buffer {
+    const [page, at] = this.marks.at(entry);
+    return page.subarray(at, at + MARK_BYTES);
+  }
+
+  /** The marks of all rows, one after the other. */
+  copyMarks(): Buffer {
+    return Buffer.concat(this.marks.pages, this.count * MARK_BYTES);
   }
 
   private addRecord(record: Uint8Array): number {
@@ -219,26 +239,40 @@ export class ItemTable {
   }
 
   /**
-   * Whether the item stands for an input of this name. An adopted one, or one of a release that kept no
-   * names, stands for its content whatever the name.
+   * Whether the item stands for the input of this identity. An adopted one, or one of a release that kept no
+   * names, stands for its content whatever the identity.
    */
-  isNamed(item: string, name: string | null): boolean {
+  isNamed(item: string, identity: string | null): boolean {
     const kept = this.kept.get(item);
-    if (kept !== undefined) return kept.adopted || kept.name === name;
+    if (kept !== undefined) return kept.adopted || identityOf(kept) === identity;
     const entry = this.done.find(item);
     if (entry < 0) return false;
     const digest = this.done.row(entry).name;
-    return isZero(digest) || nameDigest(name).equals(digest);
+    return isZero(digest) || BROUGHT.equals(digest) || nameDigest(identity).equals(digest);
   }
 
-  /** Digests of all names, in hex. */
-  names(): Set<string> {
+  /** Digests, in hex, of the identities of all items in this selection or a later one. */
+  names(selection = 0): Set<string> {
     const names = new Set<string>();
-    for (const { name } of this.kept.values())
-      if (name !== null) names.add(hexOf(nameDigest(name)));
+    for (const state of this.kept.values())
+      if (state.name !== null && isSelected(state, selection))
+        names.add(hexOf(nameDigest(identityOf(state))));
     for (let entry = 0; entry < this.done.count; entry++)
-      names.add(hexOf(this.done.row(entry).name));
+      if (isSelected(readMark(this.done.mark(entry)), selection))
+        names.add(hexOf(this.done.row(entry).name));
     return names;
+  }
+
+  /** Items that a program brought. In rows of an older format they cannot be told from those that commands left. */
+  *brought(): Generator<[string, ItemState]> {
+    for (const [item, state] of this) {
+      const digest = state.phase === 'done' ? this.done.row(this.done.find(item)).name : null;
+      const isBrought =
+        digest === null
+          ? state.adopted && state.parent === null
+          : BROUGHT.equals(digest) || (isZero(digest) && state.selection === undefined);
+      if (isBrought) yield [item, state];
+    }
   }
 
   set(item: string, state: ItemState): void {
@@ -250,8 +284,10 @@ export class ItemTable {
     if (this.kept.delete(item) && this.done.find(item) >= 0) this.again -= 1;
     const record = state.record === '' ? null : Buffer.from(state.record, 'hex');
     const { grants: token, round = 0 } = state;
-    const name = nameDigest(state.adopted ? null : state.name);
+    const isBrought = state.adopted && state.parent === null;
+    const name = isBrought ? BROUGHT : nameDigest(state.adopted ? null : identityOf(state));
     this.done.add({ id: Buffer.from(item, 'hex'), token, record, round, name });
+    writeMark(this.done.mark(this.done.find(item)), state);
   }
 
   *[Symbol.iterator](): Generator<[string, ItemState]> {
@@ -265,6 +301,7 @@ export class ItemTable {
 
   private doneAt(entry: number): ItemState {
     const { token, record, round } = this.done.row(entry);
-    return doneState(token, record === null ? '' : hexOf(record), round);
+    const state = doneState(token, record === null ? '' : hexOf(record), round);
+    return { ...state, ...readMark(this.done.mark(entry)) };
   }
 }

@@ -7,12 +7,14 @@
  *                     -> failed               (fail with no attempt left)
  *                     -> withdrawn            (its input has another content now)
  *   done, failed, withdrawn -> pending          (again: it is run once more)
+ *   pending, leased -> failed                   (cancel)
  *
  * Guarantee: a token is the number of grants of its item, so it only grows, and whatever is asked
  * under an older one is refused. Not guaranteed here: that two writers saw the same state. The
  * create-once transaction log (ledger.ts) gives each transition exactly one predecessor.
  */
 import type { Transaction } from './generated/transaction.ts';
+import { inputOf, type ItemInput } from './item-input.ts';
 
 export type Operation = Transaction['operations'][number];
 export type OperationOf<K extends Operation['kind']> = Extract<Operation, { kind: K }>;
@@ -20,12 +22,8 @@ export type AttemptResult = OperationOf<'complete'>['result'];
 export type Phase = 'pending' | 'leased' | 'committing' | 'done' | 'failed' | 'withdrawn';
 export type Parameters = NonNullable<OperationOf<'add'>['parameters']>;
 
-export interface ItemState {
+export interface ItemState extends ItemInput {
   readonly phase: Phase;
-  readonly name: string | null;
-  readonly bytes: number;
-  readonly parent: string | null;
-  readonly adopted: boolean;
   /** Grants so far; the token of the last one. Invariant: never shrinks. */
   readonly grants: number;
   /** Grants that count against the limit: those that were not released. */
@@ -38,17 +36,17 @@ export interface ItemState {
   readonly sealed?: string;
   /** Why the last attempt failed, else ''. */
   readonly reason: string;
-  /** SHA-256 of the content, where the key is another. */
-  readonly content?: string;
-  /** The content was copied into the job's own store. */
-  readonly stored?: boolean;
-  readonly parameters?: Parameters;
   /** In which it was last begun; left out: by a release that knew no rounds, or not begun. */
   readonly round?: number;
   /** Members that did not find its input; left out: none. */
   readonly unseenBy?: readonly string[];
   /** How often it was lost with its master; left out: never. */
   readonly losses?: number;
+  /** The last selection that named it (selection.ts); left out: 0. */
+  readonly selection?: number;
+  /** Its watched file has a newer content. */
+  readonly superseded?: true;
+  readonly cancelled?: true;
 }
 
 export type Refusal =
@@ -76,27 +74,9 @@ export interface Actor {
   readonly members: ReadonlySet<string>;
 }
 
-/** What an operation may say of an item besides what each item has. */
-const extrasOf = ({
-  content,
-  stored,
-  parameters,
-}: Pick<OperationOf<'add'>, 'content' | 'stored' | 'parameters'>): Pick<
-  ItemState,
-  'content' | 'stored' | 'parameters'
-> => ({
-  ...(content === undefined ? {} : { content }),
-  ...(stored === undefined ? {} : { stored }),
-  ...(parameters === undefined ? {} : { parameters }),
-});
-
 export const addItem = (operation: OperationOf<'add'> | OperationOf<'again'>): ItemState => ({
   phase: 'pending',
-  name: operation.name,
-  bytes: operation.bytes,
-  parent: operation.parent,
-  adopted: operation.adopted,
-  ...extrasOf(operation),
+  ...inputOf(operation),
   grants: 0,
   attempts: 0,
   owner: '',
@@ -124,11 +104,12 @@ export const REPLACED = 'its input has another content';
 
 /**
  * Its holder does not find the input: another member may. When none does, it has failed; or it is withdrawn,
- * if another content stands in its place for some member.
+ * if another content stands in its place for some member; or it leaves the selection, if the holder
+ * does not name its directory.
  */
 export const missItem = (
   item: ItemState,
-  { token, reason }: Pick<OperationOf<'miss'>, 'token' | 'reason'>,
+  { token, reason, setAside }: Pick<OperationOf<'miss'>, 'token' | 'reason' | 'setAside'>,
   actor: Actor,
 ): Step => {
   const refusal = refuseHolder(item, token, actor);
@@ -136,8 +117,12 @@ export const missItem = (
   const unseenBy = [...new Set([...(item.unseenBy ?? []), actor.incarnation])];
   const isSeen = [...actor.members].some((member) => !unseenBy.includes(member));
   const why = item.reason === REPLACED ? REPLACED : reason;
-  if (!isSeen) return { ...item, phase: why === REPLACED ? 'withdrawn' : 'failed', reason: why };
   const attempts = item.attempts - 1;
+  if (!isSeen && setAside === true && item.selection !== undefined) {
+    const { selection: _selection, unseenBy: _unseenBy, ...unselected } = item;
+    return { ...unselected, phase: 'pending', owner: '', attempts };
+  }
+  if (!isSeen) return { ...item, phase: why === REPLACED ? 'withdrawn' : 'failed', reason: why };
   return { ...item, phase: 'pending', owner: '', attempts, reason: why, unseenBy };
 };
 
@@ -232,6 +217,18 @@ export const revokeItem = (item: ItemState, token: number): Step => {
     case 'withdrawn':
       return 'stale';
   }
+};
+
+/** Uses the next token, so that whoever holds the item is refused as stale. */
+export const cancelItem = (
+  item: ItemState,
+  { token, reason }: OperationOf<'cancel'>,
+  actor: Actor,
+): Step => {
+  if (token !== item.grants) return 'stale';
+  if (item.phase !== 'pending' && item.phase !== 'leased') return 'conflict';
+  const owner = actor.incarnation;
+  return { ...item, phase: 'failed', grants: token + 1, owner, reason, cancelled: true };
 };
 
 export interface TakenLease {

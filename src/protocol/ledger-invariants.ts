@@ -3,8 +3,9 @@
  * a master does not: it is linear in the items.
  */
 import type { ShardState } from './ledger.ts';
-import { shardOf } from './ledger.ts';
-import type { ItemState, Phase } from './lease.ts';
+import { indexOf, shardOf } from './ledger.ts';
+import type { ItemState } from './lease.ts';
+import { isEarlierResult } from './selection.ts';
 
 const checkItem = (state: ShardState, id: string, item: ItemState): string | null => {
   if (shardOf(id, state.shards) !== state.shard) return `${id} stands in the wrong shard`;
@@ -22,31 +23,26 @@ const checkItem = (state: ShardState, id: string, item: ItemState): string | nul
   return null;
 };
 
+const INDEXES = ['pending', 'leased', 'committing', 'failed', 'withdrawn', 'setAside'] as const;
+
 export const checkState = (state: ShardState): string | null => {
-  const indexes: Partial<Record<Phase, ReadonlySet<string>>> = {
-    pending: state.pending,
-    leased: state.leased,
-    committing: state.committing,
-    failed: state.failed,
-    withdrawn: state.withdrawn,
-  };
-  const counted: Record<Phase, number> = {
-    pending: 0,
-    leased: 0,
-    committing: 0,
-    done: 0,
-    failed: 0,
-    withdrawn: 0,
-  };
+  const counted = new Map<Set<string> | null, number>();
+  let earlier = 0;
   for (const [id, item] of state.items) {
     const broken = checkItem(state, id, item);
     if (broken !== null) return broken;
-    counted[item.phase]++;
-    if (indexes[item.phase]?.has(id) === false) return `${id} is missing from ${item.phase}`;
+    const index = indexOf(state, item);
+    counted.set(index, (counted.get(index) ?? 0) + 1);
+    if (index?.has(id) === false) return `${id} is missing from ${item.phase}`;
+    if (isEarlierResult(item, state.selection)) earlier++;
   }
-  for (const [phase, index] of Object.entries(indexes))
-    if (index.size !== counted[phase as Phase])
-      return `index ${phase} holds ${index.size}, items say ${counted[phase as Phase]}`;
+  for (const name of INDEXES) {
+    const count = counted.get(state[name]) ?? 0;
+    if (state[name].size !== count)
+      return `index ${name} holds ${state[name].size}, items say ${count}`;
+  }
+  if (earlier !== state.earlier)
+    return `${state.earlier} results are counted outside the selection, items say ${earlier}`;
   if ((state.number === 0) !== (state.last === '')) return 'number and last digest disagree';
   if ((state.number === 0) !== (state.view === 0)) return 'number and view disagree';
   return null;

@@ -5,6 +5,7 @@
  * possible when its transaction meets another one with the same number: then it is prepared again.
  */
 import { check } from './check.ts';
+import { identityOf, inputOf, type ItemInput } from './item-input.ts';
 import { Draft, type Choice, type ShardState } from './ledger.ts';
 import type {
   AttemptResult,
@@ -15,19 +16,13 @@ import type {
   Phase,
 } from './lease.ts';
 import { TRANSACTION_BYTES_MAX, TRANSACTION_OPERATIONS_MAX } from './limits.ts';
-export interface NewItem {
+import { changedInput, isSetAside, operationFor, type RerunRule } from './selection.ts';
+
+export interface NewItem extends ItemInput {
   /** SHA-256 of the content, which is the key unless another input had it first. */
   readonly item: string;
-  readonly name: string | null;
-  readonly bytes: number;
-  readonly parent: string | null;
-  readonly adopted: boolean;
-  /** It is a name and its content: another item with the same content is not this one. */
+  /** It is an identity and its content: another item with the same content is not this one. */
   readonly isNamed?: boolean;
-  readonly stored?: boolean;
-  readonly parameters?: Parameters;
-  /** Where the key is another. */
-  readonly content?: string;
 }
 
 export interface Lease {
@@ -43,6 +38,9 @@ export interface Lease {
   readonly stored?: boolean;
   readonly parent?: string | null;
   readonly parameters?: Parameters;
+  /** As ItemInput. */
+  readonly origin?: string;
+  readonly byName?: true;
   /** It is to run alone: how often its master died while it did. */
   readonly losses?: number;
 }
@@ -53,12 +51,8 @@ export const contentOf = ({ item, content }: Pick<Lease, 'item' | 'content'>): s
 export type Request =
   /** Write the view operation if the shard has not entered the view yet, and nothing else. */
   | { readonly kind: 'fence' }
-  | {
-      readonly kind: 'add';
-      readonly items: readonly NewItem[];
-      /** Finished items that were last begun in one of these rounds are run again. */
-      readonly outdated?: ReadonlySet<number>;
-    }
+  /** Takes the items into the selection, and adds those that are new. */
+  | ({ readonly kind: 'add'; readonly items: readonly NewItem[] } & RerunRule)
   | {
       readonly kind: 'claim';
       readonly count: number;
@@ -96,9 +90,11 @@ export type Request =
       readonly item: string;
       readonly token: number;
       readonly reason: string;
+      readonly setAside?: true;
     }
   /** A failed item is run again. */
   | { readonly kind: 'retry'; readonly item: string }
+  | { readonly kind: 'supersede'; readonly item: string }
   | {
       readonly kind: 'release' | 'revoke' | 'withdraw';
       readonly item: string;
@@ -120,6 +116,7 @@ export type Outcome =
       readonly twins: readonly NewItem[];
     }
   | { readonly kind: 'claim'; readonly leases: readonly Lease[] }
+  | { readonly kind: 'superseded' }
   | { readonly kind: 'moved'; readonly phase: Exclude<Phase, 'leased'> }
   | { readonly kind: 'refused'; readonly refusal: LeaseRefusal };
 
@@ -127,6 +124,8 @@ export interface Writer {
   readonly incarnation: string;
   readonly view: number;
   readonly members: readonly string[];
+  /** Selection of its run; left out or 0: each shard keeps the one that it has. */
+  readonly selection?: number;
   /** It belongs to no view: it takes leases back in the one that the shard is in, and nothing else. */
   readonly outside?: true;
 }
@@ -170,13 +169,16 @@ const costOf = (request: Request): { operations: number; bytes: number } => {
 };
 
 const resultBytes = (request: Request): number =>
-  'result' in request ? RESULT_BYTES + 6 * (request.result?.name?.length ?? 0) : 0;
+  'result' in request ? RESULT_BYTES + 6 * nameCharacters(request.result ?? {}) : 0;
+
+const nameCharacters = ({ name, origin }: Partial<Pick<ItemInput, 'name' | 'origin'>>): number =>
+  (name?.length ?? 0) + (origin?.length ?? 0);
 
 /** Upper bound of the bytes of one add operation: a character takes at most six bytes in JSON. */
 export const addedBytes = (item: NewItem): number => {
   const characters = (item.parameters ?? []).reduce(
     (sum, { name, value }) => sum + name.length + value.length + 8,
-    item.name?.length ?? 0,
+    nameCharacters(item),
   );
   return OPERATION_BYTES + 6 * characters;
 };
@@ -200,7 +202,13 @@ export const prepare = (
   if (!isOutside && state.view > writer.view) return { ok: false, view: state.view, evicted };
   const draft = new Draft(state, writer.incarnation);
   const entering = !isOutside && state.view < writer.view;
-  const entry: OperationOf<'view'> = { kind: 'view', members: [...writer.members], lone: true };
+  const { selection = 0 } = writer;
+  const entry: OperationOf<'view'> = {
+    kind: 'view',
+    members: [...writer.members],
+    lone: true,
+    ...(selection === 0 ? {} : { selection }),
+  };
   if (entering) draft.enterView(entry);
   if (!isOutside && !draft.actor.members.has(writer.incarnation))
     return { ok: false, view: writer.view, evicted: true };
@@ -232,6 +240,8 @@ const prepareOne = (draft: Draft, request: Request, operations: Operation[]): Ou
       return prepareClaim(draft, request, operations);
     case 'retry':
       return prepareRetry(draft, request.item, operations);
+    case 'supersede':
+      return prepareSupersede(draft, request, operations);
     case 'complete':
     case 'commit':
     case 'finish':
@@ -244,31 +254,9 @@ const prepareOne = (draft: Draft, request: Request, operations: Operation[]): Ou
   }
 };
 
-/** What an operation says of a new item. */
-const originOf = (item: NewItem | (ItemState & { readonly item: string })) => ({
-  item: item.item,
-  name: item.name,
-  bytes: item.bytes,
-  parent: item.parent,
-  adopted: item.adopted,
-  ...(item.content === undefined ? {} : { content: item.content }),
-  ...(item.stored === undefined ? {} : { stored: item.stored }),
-  ...(item.parameters === undefined ? {} : { parameters: item.parameters }),
-});
-
-/** Whether an item that is listed again is run again. */
-export const isOutdated = (
-  state: ItemState,
-  outdated: ReadonlySet<number> | undefined,
-): boolean => {
-  if (state.phase === 'withdrawn') return true;
-  const isFinished = state.phase === 'done' || state.phase === 'failed';
-  return isFinished && outdated?.has(state.round ?? 0) === true;
-};
-
 const prepareAdd = (
   draft: Draft,
-  { items, outdated }: Extract<Request, { kind: 'add' }>,
+  { items, ...rule }: Extract<Request, { kind: 'add' }>,
   operations: Operation[],
 ): Outcome => {
   let added = 0;
@@ -276,30 +264,58 @@ const prepareAdd = (
   const twins: NewItem[] = [];
   for (const item of items) {
     const known = draft.get(item.item);
-    let operation: Operation;
-    if (known === undefined) {
-      operation = { kind: 'add', ...originOf(item) };
-      added++;
-    } else if (item.isNamed === true && !draft.isNamed(item.item, item.name)) {
+    if (
+      known !== undefined &&
+      item.isNamed === true &&
+      !draft.isNamed(item.item, identityOf(item))
+    ) {
       twins.push(item);
       continue;
-    } else if (isOutdated(known, outdated)) {
-      operation = { kind: 'again', ...originOf(item), token: known.grants };
-      again++;
-    } else continue;
-    check(draft.apply(operation) === null, 'a new or finished item can be added');
+    }
+    const operation = namingOf(item, known, { ...rule, selection: draft.selection });
+    if (operation === null) continue;
+    if (operation.kind === 'add') added++;
+    if (operation.kind === 'again') again++;
+    check(draft.apply(operation) === null, 'an item can be added, selected or run again');
     operations.push(operation);
   }
   return { kind: 'add', added, again, known: items.length - added - again - twins.length, twins };
 };
 
+/** The operation by which an item enters the selection; null when it is there already. */
+const namingOf = (
+  found: NewItem,
+  known: ItemState | undefined,
+  { selection, ...rule }: RerunRule & { readonly selection: number },
+): Operation | null => {
+  const { item } = found;
+  if (known === undefined) return { kind: 'add', item, ...inputOf(found) };
+  const kind = operationFor(known, selection, rule);
+  if (kind === null) return null;
+  if (kind === 'again') return { kind, item, ...inputOf(found), token: known.grants };
+  const input = changedInput(known, found);
+  return input === null ? { kind, item } : { kind, item, input };
+};
+
+const prepareSupersede = (
+  draft: Draft,
+  operation: OperationOf<'supersede'>,
+  operations: Operation[],
+): Outcome => {
+  if (draft.apply(operation) !== null) return { kind: 'refused', refusal: 'unknown' };
+  operations.push(operation);
+  return { kind: 'superseded' };
+};
+
 const prepareRetry = (draft: Draft, item: string, operations: Operation[]): Outcome => {
   const state = draft.get(item);
   if (state === undefined) return { kind: 'refused', refusal: 'unknown' };
-  if (state.phase !== 'failed') return { kind: 'refused', refusal: 'conflict' };
+  if (state.phase !== 'failed' || isSetAside(state, draft.selection))
+    return { kind: 'refused', refusal: 'conflict' };
   const operation: Operation = {
     kind: 'again',
-    ...originOf({ ...state, item }),
+    item,
+    ...inputOf(state),
     token: state.grants,
   };
   check(draft.apply(operation) === null, 'a failed item can be run again');
@@ -331,8 +347,10 @@ const prepareClaim = (
     operations.push(operation);
     const { losses } = state;
     leases.push({
-      ...originOf({ ...state, item }),
-      ...{ token, attempts: state.attempts + 1 },
+      item,
+      ...inputOf(state),
+      token,
+      attempts: state.attempts + 1,
       ...(losses === undefined ? {} : { losses }),
     });
   }

@@ -9,18 +9,37 @@ export interface LedgerCounts {
   readonly committing: number;
   readonly done: number;
   readonly failed: number;
+  /** Open or failed items outside the selection, which the counts above leave out. */
+  readonly setAside?: number;
+  /** Items among `done` and `committing` that are outside the selection. */
+  readonly earlier?: number;
+  /** Failed items that the selection has taken over from an earlier run. */
+  readonly failedBefore?: number;
 }
+
+type SelectionCounts = Pick<LedgerCounts, 'setAside' | 'earlier' | 'failedBefore'>;
+
+/** Leaves out the counts that are zero, because a register has little room. */
+export const selectionCounts = (count: (key: keyof SelectionCounts) => number): SelectionCounts =>
+  Object.fromEntries(
+    (['setAside', 'earlier', 'failedBefore'] as const)
+      .map((key) => [key, count(key)] as const)
+      .filter(([, number]) => number > 0),
+  );
 
 export const countsOf = (states: readonly ShardState[]): LedgerCounts => {
   const sum = (size: (state: ShardState) => number): number =>
     states.reduce((total, state) => total + size(state), 0);
-  const items = sum((state) => state.items.size - state.withdrawn.size);
+  const items = sum((state) => state.items.size - state.withdrawn.size - state.setAside.size);
   const pending = sum((state) => state.pending.size);
   const leased = sum((state) => state.leased.size);
   const committing = sum((state) => state.committing.size);
   const failed = sum((state) => state.failed.size);
   const done = items - pending - leased - committing - failed;
-  return { items, pending, leased, committing, done, failed };
+  const ofSelection = selectionCounts((key) =>
+    sum((state) => (key === 'setAside' ? state.setAside.size : state[key])),
+  );
+  return { items, pending, leased, committing, done, failed, ...ofSelection };
 };
 
 /** Least place among the inputs (parameter "#") of an item that is not done or failed; Infinity: there is none. */

@@ -8,10 +8,12 @@
  */
 import { check } from './check.ts';
 import type { Transaction } from './generated/transaction.ts';
+import { identityOf } from './item-input.ts';
 import { ItemTable } from './item-table.ts';
 import {
   addItem,
   againItem,
+  cancelItem,
   claimItem,
   commitItem,
   completeItem,
@@ -33,6 +35,7 @@ import {
   type Step,
 } from './lease.ts';
 import { segmentName, segmentStart } from './segment.ts';
+import { inSelection, isEarlierResult, isSelected, isSetAside, selectItem } from './selection.ts';
 
 export interface ShardState {
   readonly epoch: string;
@@ -48,14 +51,39 @@ export interface ShardState {
   /** View of the last transaction, and its members. */
   view: number;
   members: ReadonlySet<string>;
+  /** Number of the selection (selection.ts); 0 until a run of this format has named inputs. */
+  selection: number;
+  /** Items with a result that are outside the selection. */
+  earlier: number;
+  /** Failed items that this selection has taken over from an earlier one. */
+  failedBefore: number;
+  /** Coverage features of all items that were added. */
+  readonly features: Set<number>;
   readonly items: ItemTable;
-  /** Index by phase. Invariant: each holds exactly the items of that phase; pending is a queue. */
+  /** Invariant: an item that is not done is in exactly the index that `indexOf` names; pending is a queue. */
   readonly pending: Set<string>;
   readonly leased: Set<string>;
   readonly committing: Set<string>;
   readonly failed: Set<string>;
   readonly withdrawn: Set<string>;
+  readonly setAside: Set<string>;
 }
+
+/** Null for a done item, which is in no index. */
+export const indexOf = (state: ShardState, item: ItemState): Set<string> | null => {
+  if (item.phase === 'done') return null;
+  return isSetAside(item, state.selection) ? state.setAside : state[item.phase];
+};
+
+const beginSelection = (state: ShardState, selection: number): void => {
+  for (const index of [state.pending, state.failed]) {
+    for (const item of index) state.setAside.add(item);
+    index.clear();
+  }
+  state.selection = selection;
+  state.earlier = state.items.size - state.setAside.size - state.leased.size - state.withdrawn.size;
+  state.failedBefore = 0;
+};
 
 const NOBODY = '0'.repeat(32);
 
@@ -75,12 +103,17 @@ export const emptyShard = (
   rolled: 0,
   view: 0,
   members: new Set(),
+  selection: 0,
+  earlier: 0,
+  failedBefore: 0,
+  features: new Set(),
   items: new ItemTable(),
   pending: new Set(),
   leased: new Set(),
   committing: new Set(),
   failed: new Set(),
   withdrawn: new Set(),
+  setAside: new Set(),
 });
 
 /** Whether a member wants a pending item now. */
@@ -107,16 +140,22 @@ export class Draft {
   readonly changes = new Map<string, ItemState>();
   readonly base: ShardState;
   actor: Actor;
+  selection: number;
+  private failedBefore = 0;
+  private readonly features: (readonly number[])[] = [];
+
   constructor(base: ShardState, incarnation: string) {
     this.base = base;
     this.actor = { incarnation, members: base.members };
+    this.selection = base.selection;
   }
 
   get(item: string): ItemState | undefined {
     return this.changes.get(item) ?? this.base.items.get(item);
   }
 
-  enterView({ members, lone }: Omit<OperationOf<'view'>, 'kind'>): void {
+  enterView({ members, lone, selection = 0 }: Omit<OperationOf<'view'>, 'kind'>): void {
+    this.selection = Math.max(this.selection, selection);
     this.actor = { incarnation: this.actor.incarnation, members: new Set(members) };
     for (const item of this.base.leased) {
       const state = this.base.items.get(item);
@@ -131,26 +170,36 @@ export class Draft {
     check(operation.kind !== 'view' && operation.kind !== 'roll', 'it is about an item');
     const item = this.get(operation.item);
     if (operation.kind === 'add') {
-      if (item === undefined) this.changes.set(operation.item, addItem(operation));
+      if (item !== undefined) return null;
+      this.changes.set(operation.item, inSelection(addItem(operation), this.selection));
+      if (operation.features !== undefined) this.features.push(operation.features);
       return null;
     }
     if (item === undefined) return 'unknown';
-    const step = stepItem(item, operation, this.actor);
+    const step = stepItem(item, operation, this);
     if (isRefusal(step)) return step;
+    if (operation.kind === 'select' && item.phase === 'failed' && !isSelected(item, this.selection))
+      this.failedBefore += 1;
     this.changes.set(operation.item, step);
     return null;
   }
 
-  isNamed(item: string, name: string | null): boolean {
-    const added = this.changes.get(item);
-    if (added === undefined) return this.base.items.isNamed(item, name);
-    return added.adopted || added.name === name;
+  /** As ItemTable.isNamed. */
+  isNamed(item: string, identity: string | null): boolean {
+    const changed = this.changes.get(item);
+    // The state of a done item has no name: only its row knows the identity.
+    if (changed === undefined || changed.phase === 'done')
+      return this.base.items.isNamed(item, identity);
+    return changed.adopted || identityOf(changed) === identity;
   }
 
   /** Pending items that the actor may find and wants, oldest first, as the draft sees them. */
   *pending(isWanted: Choice): Generator<readonly [string, ItemState]> {
     const isOpen = (item: string, state: ItemState): boolean =>
-      state.phase === 'pending' && !isForOthers(state, this.actor) && isWanted(item, state);
+      state.phase === 'pending' &&
+      isSelected(state, this.selection) &&
+      !isForOthers(state, this.actor) &&
+      isWanted(item, state);
     for (const item of this.base.pending) {
       const state = this.get(item);
       if (state !== undefined && isOpen(item, state)) yield [item, state];
@@ -160,30 +209,31 @@ export class Draft {
   }
 
   merge(): void {
-    const { items, pending, leased, committing, failed, withdrawn } = this.base;
-    const index: Partial<Record<ItemState['phase'], Set<string>>> = {
-      pending,
-      leased,
-      committing,
-      failed,
-      withdrawn,
-    };
+    const { base, selection } = this;
+    if (selection > base.selection) beginSelection(base, selection);
     for (const [item, after] of this.changes) {
-      const prior = items.get(item);
-      if (prior !== undefined) index[prior.phase]?.delete(item);
-      index[after.phase]?.add(item);
-      items.set(item, after);
+      const prior = base.items.get(item);
+      if (prior !== undefined) {
+        indexOf(base, prior)?.delete(item);
+        if (isEarlierResult(prior, selection)) base.earlier -= 1;
+      }
+      indexOf(base, after)?.add(item);
+      if (isEarlierResult(after, selection)) base.earlier += 1;
+      base.items.set(item, after);
     }
+    base.failedBefore += this.failedBefore;
+    for (const feature of this.features.flat()) base.features.add(feature);
   }
 }
 
 const stepItem = (
   item: ItemState,
   operation: Exclude<Operation, { kind: 'view' | 'add' | 'roll' }>,
-  actor: Actor,
+  { actor, selection }: Pick<Draft, 'actor' | 'selection'>,
 ): Step => {
   switch (operation.kind) {
     case 'claim':
+      if (!isSelected(item, selection)) return 'not-pending';
       return claimItem(item, operation.token, actor, operation.round);
     case 'complete':
       return completeItem(item, operation.token, actor);
@@ -197,8 +247,16 @@ const stepItem = (
       return releaseItem(item, operation.token, actor);
     case 'revoke':
       return revokeItem(item, operation.token);
-    case 'again':
-      return againItem(item, operation);
+    case 'again': {
+      const step = againItem(item, operation);
+      return isRefusal(step) ? step : inSelection(step, selection);
+    }
+    case 'select':
+      return selectItem(item, operation, selection);
+    case 'supersede':
+      return { ...item, superseded: true };
+    case 'cancel':
+      return cancelItem(item, operation, actor);
     case 'withdraw':
       return withdrawItem(item, operation.token, actor);
     case 'miss':

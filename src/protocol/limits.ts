@@ -113,3 +113,5 @@ strictEqual(MEMBER_TTL_MS_DEFAULT >= 8 * HEARTBEAT_MS, true, 'TTL covers eight h
 strictEqual(registerCapacityBytes(4), REGISTER_PAGE_BYTES, 'small views use one page');
 // The length tail never reaches into the next page.
 strictEqual(REGISTER_TAIL_MODULUS < REGISTER_PAGE_BYTES, true, 'tail is below a page');
+/** Of the record that lists every input directory of a job. */
+export const SOURCES_BYTES_MAX = 64 * 1024 * 1024;

@@ -13,6 +13,7 @@ import {
 } from './generated/renewal-manifest.ts';
 import { isRoster, whyRoster, type Roster } from './generated/roster.ts';
 import { isRound, whyRound, type Round } from './generated/round.ts';
+import { isSources, whySources, type Sources } from './generated/sources.ts';
 import { isTransaction, whyTransaction, type Transaction } from './generated/transaction.ts';
 import { isView, whyView, type View } from './generated/view.ts';
 import type { RecordKind } from './envelope.ts';
@@ -21,31 +22,32 @@ import type { RecordKind } from './envelope.ts';
 type Frame = Omit<WrittenFrame, 'calls'> & { calls: unknown };
 
 export const ENDINGS: RecordKind<Endings> = {
-  schema: 'flockstep-endings-v2',
-  older: ['flockstep-endings-v1'],
+  schema: 'flockstep-endings-v3',
+  older: ['flockstep-endings-v1', 'flockstep-endings-v2'],
   is: isEndings,
   why: whyEndings,
 };
 export const EVIDENCE: RecordKind<Evidence> = {
-  schema: 'flockstep-evidence-v2',
-  older: ['flockstep-evidence-v1'],
+  schema: 'flockstep-evidence-v3',
+  older: ['flockstep-evidence-v1', 'flockstep-evidence-v2'],
   is: isEvidence,
   why: whyEvidence,
 };
 export const FRAME: RecordKind<Frame> = {
-  schema: 'flockstep-frame-v4',
-  older: ['flockstep-frame-v1', 'flockstep-frame-v2', 'flockstep-frame-v3'],
+  schema: 'flockstep-frame-v5',
+  older: ['flockstep-frame-v1', 'flockstep-frame-v2', 'flockstep-frame-v3', 'flockstep-frame-v4'],
   is: isFrame,
   why: whyFrame,
 };
 export const ROSTER: RecordKind<Roster> = {
-  schema: 'flockstep-roster-v6',
+  schema: 'flockstep-roster-v7',
   older: [
     'flockstep-roster-v1',
     'flockstep-roster-v2',
     'flockstep-roster-v3',
     'flockstep-roster-v4',
     'flockstep-roster-v5',
+    'flockstep-roster-v6',
   ],
   is: isRoster,
   why: whyRoster,
@@ -57,20 +59,27 @@ export const ABORT: RecordKind<Abort> = {
   why: whyAbort,
 };
 export const JOB: RecordKind<Job> = {
-  schema: 'flockstep-job-v2',
-  older: ['flockstep-job-v1'],
+  schema: 'flockstep-job-v3',
+  older: ['flockstep-job-v1', 'flockstep-job-v2'],
   is: isJob,
   why: whyJob,
 };
 export const OVERVIEW: RecordKind<Overview> = {
-  schema: 'flockstep-overview-v1',
+  schema: 'flockstep-overview-v2',
+  older: ['flockstep-overview-v1'],
   is: isOverview,
   why: whyOverview,
 };
 export const ROUND: RecordKind<Round> = {
-  schema: 'flockstep-round-v1',
+  schema: 'flockstep-round-v2',
+  older: ['flockstep-round-v1'],
   is: isRound,
   why: whyRound,
+};
+export const SOURCES: RecordKind<Sources> = {
+  schema: 'flockstep-sources-v1',
+  is: isSources,
+  why: whySources,
 };
 export const RENEWAL_MANIFEST: RecordKind<RenewalManifest> = {
   schema: 'flockstep-renewal-manifest-v1',
@@ -83,12 +92,13 @@ export const PROOF: RecordKind<Proof> = {
   why: whyProof,
 };
 export const TRANSACTION: RecordKind<Transaction> = {
-  schema: 'flockstep-transaction-v5',
+  schema: 'flockstep-transaction-v6',
   older: [
     'flockstep-transaction-v1',
     'flockstep-transaction-v2',
     'flockstep-transaction-v3',
     'flockstep-transaction-v4',
+    'flockstep-transaction-v5',
   ],
   is: isTransaction,
   why: whyTransaction,
@@ -105,6 +115,7 @@ export type {
   RenewalManifest,
   Roster,
   Round,
+  Sources,
   Transaction,
   View,
 };

@@ -12,8 +12,8 @@ import { isResult, whyResult, type Result } from './generated/result.ts';
 import { lastLine } from './text.ts';
 
 export const RESULT: RecordKind<Result> = {
-  schema: 'flockstep-result-v2',
-  older: ['flockstep-result-v1'],
+  schema: 'flockstep-result-v3',
+  older: ['flockstep-result-v1', 'flockstep-result-v2'],
   is: isResult,
   why: whyResult,
 };
@@ -137,7 +137,7 @@ export const buildResult = (parts: ResultParts): Uint8Array => {
   const fileOf = (stream: KeptStream | null | undefined) =>
     stream === null || stream === undefined ? {} : { file: { ...stream } };
   const body: Omit<Result, 'digest'> = {
-    schema: 'flockstep-result-v2',
+    schema: 'flockstep-result-v3',
     epoch,
     item: lease.item,
     name: lease.name,
@@ -165,6 +165,7 @@ export const buildResult = (parts: ResultParts): Uint8Array => {
     ...(parameters === undefined ? {} : { parameters }),
     ...(attempt === undefined ? {} : { content: attempt.content ?? lease.item }),
     ...pick(attempt, ['attempts', 'startedAt', 'host', 'worker', 'finding']),
+    ...pick(attempt, ['origin', 'leftoversKilled', 'usage']),
     ...(reason === undefined ? {} : { reason }),
   };
   return sealRecord(body);
@@ -201,6 +202,7 @@ export const attemptIn = (result: Result): AttemptResult => {
     stdout: { bytes: stdout.bytes, sha256: stdout.sha256 },
     stderr: { bytes: stderr.bytes, sha256: stderr.sha256 },
     ...pick(result, ['worker', 'attempts', 'startedAt', 'finding', 'host', 'parameters']),
+    ...pick(result, ['origin', 'leftoversKilled', 'usage']),
     ...(timedOut ? { timedOut } : {}),
     ...(name === null ? {} : { name }),
     ...(content === undefined || content === item ? {} : { content }),

@@ -1,12 +1,13 @@
 /**
  * Snapshots of a shard: what its transactions 1 .. n say, as one file.
  *
- *   header line     flockstep-snapshot-v4, sealed; says how many bytes follow and their SHA-256
- *   item lines      one flockstep-snapshot-item-v4 for each item that is not done
- *   done lines      `e` and base64 of rows key (32) ‖ token (4) ‖ round (4) ‖ name digest (16), or
- *                   `s` and base64 of the same rows, each with its record (32) behind
+ *   header line     flockstep-snapshot-v5, sealed; says how many bytes follow and their SHA-256
+ *   item lines      one flockstep-snapshot-item-v5 for each item that is not done
+ *   done lines      `f` and base64 of rows key (32) ‖ token (4) ‖ round (4) ‖ identity digest (16) ‖ mark (12),
+ *                   or `t` and base64 of the same rows, each with its record (32) behind
  *
- * Version 1 has done lines `d` and `r`, without round and name digest. Of an item that was done more than
+ * Versions 2 to 4 have done lines `e` and `s`, without the mark; version 1 has `d` and `r`, without round and
+ * identity digest either. Of an item that was done more than
  * once there are several rows, of which that with the highest token counts; an item line counts more.
  *
  * Guarantee: a shard that is restored from a snapshot takes every later transaction, and answers
@@ -24,12 +25,18 @@ import { isSnapshotItem, whySnapshotItem, type SnapshotItem } from './generated/
 import type { DoneRow, DoneTable } from './item-table.ts';
 import { NAME_DIGEST_BYTES } from './item-key.ts';
 import type { ItemState } from './lease.ts';
-import { emptyShard, type ShardState } from './ledger.ts';
+import { emptyShard, indexOf, type ShardState } from './ledger.ts';
+import { MARK_BYTES } from './row-mark.ts';
 import { segmentStart } from './segment.ts';
 
 export const SNAPSHOT: RecordKind<Snapshot> = {
-  schema: 'flockstep-snapshot-v4',
-  older: ['flockstep-snapshot-v1', 'flockstep-snapshot-v2', 'flockstep-snapshot-v3'],
+  schema: 'flockstep-snapshot-v5',
+  older: [
+    'flockstep-snapshot-v1',
+    'flockstep-snapshot-v2',
+    'flockstep-snapshot-v3',
+    'flockstep-snapshot-v4',
+  ],
   is: isSnapshot,
   why: whySnapshot,
 };
@@ -37,7 +44,8 @@ export const SNAPSHOT: RecordKind<Snapshot> = {
 const ID_BYTES = 32;
 const TOKEN_END = ID_BYTES + 4;
 const ROUND_END = TOKEN_END + 4;
-const PLAIN_BYTES = ROUND_END + NAME_DIGEST_BYTES;
+const NAME_END = ROUND_END + NAME_DIGEST_BYTES;
+const PLAIN_BYTES = NAME_END + MARK_BYTES;
 const RECORD_BYTES = 32;
 /** Rows in a line; a multiple of three, so that base64 needs no padding. */
 const ROWS_PER_LINE = 768;
@@ -49,6 +57,8 @@ export interface ShardPicture {
   readonly header: Omit<Snapshot, 'schema' | 'incarnation' | 'bytes' | 'sha256' | 'digest'>;
   readonly kept: readonly (readonly [string, ItemState])[];
   readonly table: DoneTable;
+  /** A copy, because later transactions change the marks in place. */
+  readonly marks: Buffer;
 }
 
 /** Taken when the last transaction applied was a roll. Costs a reference for each kept item. */
@@ -63,16 +73,22 @@ export const pictureOf = (state: ShardState): ShardPicture => {
       kept.push([item, entry]);
     }
   const { epoch, shard, shards, number, last, segment, view } = state;
+  const { selection, earlier, failedBefore, features } = state;
   const table = state.items.done;
   return {
     header: {
       ...{ epoch, shard, shards, number, last, segment, view },
       members: [...state.members],
+      ...(selection === 0 ? {} : { selection }),
+      ...(earlier === 0 ? {} : { earlier }),
+      ...(failedBefore === 0 ? {} : { failedBefore }),
+      ...(features.size === 0 ? {} : { features: [...features] }),
       kept: kept.length,
       done: table.count,
     },
     kept,
     table,
+    marks: table.copyMarks(),
   };
 };
 
@@ -99,11 +115,12 @@ export function* encodeSnapshot(
     );
     yield;
   }
-  const plain = new RowLine('e', PLAIN_BYTES);
-  const recorded = new RowLine('s', PLAIN_BYTES + RECORD_BYTES);
+  const plain = new RowLine('f', PLAIN_BYTES);
+  const recorded = new RowLine('t', PLAIN_BYTES + RECORD_BYTES);
   for (let entry = 0; entry < picture.header.done; entry++) {
     const row = picture.table.row(entry);
-    const line = (row.record === null ? plain : recorded).add(row);
+    const mark = picture.marks.subarray(entry * MARK_BYTES, (entry + 1) * MARK_BYTES);
+    const line = (row.record === null ? plain : recorded).add(row, mark);
     if (line === null) continue;
     put(line);
     yield;
@@ -144,12 +161,13 @@ class RowLine {
     this.buffer = Buffer.alloc(ROWS_PER_LINE * rowBytes);
   }
 
-  add({ id, token, record, round, name }: DoneRow): string | null {
+  add({ id, token, record, round, name }: DoneRow, mark: Buffer): string | null {
     const at = this.count++ * this.rowBytes;
     this.buffer.set(id, at);
     this.buffer.writeUInt32BE(token, at + ID_BYTES);
     this.buffer.writeUInt32BE(round, at + TOKEN_END);
     this.buffer.set(name, at + ROUND_END);
+    this.buffer.set(mark, at + NAME_END);
     if (record !== null) this.buffer.set(record, at + PLAIN_BYTES);
     return this.count === ROWS_PER_LINE ? this.rest() : null;
   }
@@ -196,7 +214,8 @@ export function* decodeSnapshot(
   const state = emptyShard(epoch, shard, shards);
   const { number, last, segment, view, members } = header;
   const scalars = { number, last, segment, rolled: number, view, members: new Set(members) };
-  Object.assign(state, scalars);
+  const { selection = 0, earlier = 0, failedBefore = 0, features } = header;
+  Object.assign(state, scalars, { selection, earlier, failedBefore, features: new Set(features) });
   const reason = yield* restoreLines(state, body);
   if (reason !== '') return refuse(reason);
   const kept = indexesOf(state).reduce((sum, index) => sum + index.size, 0);
@@ -231,23 +250,31 @@ function* restoreLines(state: ShardState, body: Buffer): Generator<void, string>
   return '';
 }
 
-/** By the mark of a line: whether its rows say more than a token, and whether they hold a record. */
-const ROWS: Readonly<Record<string, { readonly isNamed: boolean; readonly isRecorded: boolean }>> =
-  {
-    d: { isNamed: false, isRecorded: false },
-    r: { isNamed: false, isRecorded: true },
-    e: { isNamed: true, isRecorded: false },
-    s: { isNamed: true, isRecorded: true },
-  };
+interface RowLayout {
+  /** Length of a row without its record. */
+  readonly recordAt: number;
+  readonly isRecorded: boolean;
+}
+
+/** By the first letter of a line. */
+const ROWS: Readonly<Record<string, RowLayout>> = {
+  d: { recordAt: TOKEN_END, isRecorded: false },
+  r: { recordAt: TOKEN_END, isRecorded: true },
+  e: { recordAt: NAME_END, isRecorded: false },
+  s: { recordAt: NAME_END, isRecorded: true },
+  f: { recordAt: PLAIN_BYTES, isRecorded: false },
+  t: { recordAt: PLAIN_BYTES, isRecorded: true },
+};
 const NO_NAME = Buffer.alloc(NAME_DIGEST_BYTES);
 
 const restoreRows = (
   state: ShardState,
   text: string,
-  { isNamed, isRecorded }: { readonly isNamed: boolean; readonly isRecorded: boolean },
+  { recordAt, isRecorded }: RowLayout,
 ): string => {
   const rows = Buffer.from(text, 'base64');
-  const recordAt = isNamed ? PLAIN_BYTES : TOKEN_END;
+  const { done } = state.items;
+  const isNamed = recordAt >= NAME_END;
   const rowBytes = recordAt + (isRecorded ? RECORD_BYTES : 0);
   if (rows.length === 0 || rows.length % rowBytes !== 0) return 'a line of done items is not whole';
   for (let at = 0; at < rows.length; at += rowBytes) {
@@ -255,9 +282,10 @@ const restoreRows = (
     const token = rows.readUInt32BE(at + ID_BYTES);
     const record = isRecorded ? rows.subarray(at + recordAt, at + rowBytes) : null;
     const round = isNamed ? rows.readUInt32BE(at + TOKEN_END) : 0;
-    const name = isNamed ? rows.subarray(at + ROUND_END, at + PLAIN_BYTES) : NO_NAME;
-    if (!state.items.done.add({ id, token, record, round, name }))
-      return 'it names a done item twice';
+    const name = isNamed ? rows.subarray(at + ROUND_END, at + NAME_END) : NO_NAME;
+    if (!done.add({ id, token, record, round, name })) return 'it names a done item twice';
+    if (recordAt === PLAIN_BYTES)
+      rows.copy(done.mark(done.count - 1), 0, at + NAME_END, at + recordAt);
   }
   return '';
 };
@@ -273,7 +301,7 @@ const restoreItem = (state: ShardState, text: string): string => {
   const { item, ...entry } = line;
   if (indexesOf(state).some((index) => index.has(item))) return `it names ${item} twice`;
   state.items.set(item, entry);
-  state[entry.phase].add(item);
+  indexOf(state, entry)?.add(item);
   return '';
 };
 
@@ -284,13 +312,15 @@ const indexesOf = (state: ShardState): readonly Set<string>[] => [
   state.committing,
   state.failed,
   state.withdrawn,
+  state.setAside,
 ];
 
 /** First difference between two shards that ought to say the same, or null. */
 export const difference = (one: ShardState, other: ShardState): string | null => {
   for (const key of ['epoch', 'shard', 'shards', 'number', 'last', 'segment', 'rolled'] as const)
     if (one[key] !== other[key]) return `${key} is ${other[key]} instead of ${one[key]}`;
-  if (one.view !== other.view) return `view is ${other.view} instead of ${one.view}`;
+  for (const key of ['view', 'selection', 'earlier', 'failedBefore'] as const)
+    if (one[key] !== other[key]) return `${key} is ${other[key]} instead of ${one[key]}`;
   if ([...one.members].toSorted().join() !== [...other.members].toSorted().join())
     return 'the members differ';
   for (const [item, state] of one.items) {
@@ -306,4 +336,5 @@ export const difference = (one: ShardState, other: ShardState): string | null =>
 const ITEM_KEYS = [
   ...(['phase', 'name', 'bytes', 'parent', 'adopted', 'grants', 'attempts', 'owner'] as const),
   ...(['record', 'sealed', 'reason', 'content', 'stored', 'round', 'losses'] as const),
+  ...(['origin', 'selection', 'superseded'] as const),
 ];

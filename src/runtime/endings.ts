@@ -169,7 +169,7 @@ export const keepEndings = async (
   }
   if (endings.length === 0) return transactions > 0;
   const path = layout.endings(epoch, shard, start);
-  const record = { schema: 'flockstep-endings-v2', epoch, shard, segment, endings };
+  const record = { schema: ENDINGS.schema, epoch, shard, segment, endings };
   const options = { maxBytes: SNAPSHOT_BYTES_MAX };
   const written = await directory.createOnce(path, sealRecord(record), options);
   if (written.outcome === 'created') return true;

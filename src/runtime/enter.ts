@@ -213,7 +213,7 @@ const join = (
     ...ports,
     own,
     roster: {
-      schema: 'flockstep-roster-v6',
+      schema: 'flockstep-roster-v7',
       run: options.run,
       incarnation: ports.incarnation,
       rank: options.rank,

@@ -1,14 +1,10 @@
 /** Items on their way into the ledger, and how many of them came since its log was read. */
 import { invariant } from '../assert.ts';
 import { nameDigest, twinKey } from '../protocol/item-key.ts';
-import {
-  isOutdated,
-  type NewItem,
-  type Outcome,
-  type Request,
-} from '../protocol/ledger-requests.ts';
+import { type NewItem, type Outcome, type Request } from '../protocol/ledger-requests.ts';
 import { chunksOf, isNewItem } from '../protocol/new-items.ts';
 import type { Transaction } from '../protocol/records.ts';
+import { operationFor } from '../protocol/selection.ts';
 import type { ShardLog } from './ledger-shard.ts';
 
 export interface Added {
@@ -51,7 +47,8 @@ const addKeyed = async (
     const known = log.state.items.get(item.item);
     const isTwin = item.isNamed === true && !log.state.items.isNamed(item.item, item.name);
     if (known !== undefined && isTwin) twins.push(item);
-    else if (known !== undefined && !isOutdated(known, outdated)) told.known++;
+    else if (known !== undefined && operationFor(known, log.state.selection, { outdated }) === null)
+      told.known++;
     else {
       const list = unknown.get(log) ?? [];
       unknown.set(log, list);

@@ -121,7 +121,7 @@ export class OverviewKeeper {
     const leftMs = this.timeLeft.leftMs(now);
     const members = view.members.map((member) => this.row(member, now));
     return {
-      schema: 'flockstep-overview-v1',
+      schema: 'flockstep-overview-v2',
       epoch: view.epoch,
       view: view.view,
       sequence: this.sequence,

@@ -76,7 +76,7 @@ const IN_PLACE: Readonly<Record<string, Mutation>> = {
   'a duplicate key': (path, good) => {
     const text = good
       .toString('latin1')
-      .replaceAll('{"schema":"flockstep-frame-v4",', '{"view":1,');
+      .replaceAll('{"schema":"flockstep-frame-v5",', '{"view":1,');
     writeFileSync(path, text, 'latin1');
   },
   'another version': (path, good) =>

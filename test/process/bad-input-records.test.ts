@@ -192,7 +192,7 @@ const KINDS: readonly Kind[] = [
         writeFileSync(path, bytes);
       },
       'another version': (path, good) =>
-        writeFileSync(path, good.toString('latin1').replaceAll('-frame-v4', '-frame-v9'), 'latin1'),
+        writeFileSync(path, good.toString('latin1').replaceAll('-frame-v5', '-frame-v9'), 'latin1'),
       'a duplicate key': (path, good) =>
         writeFileSync(
           path,

@@ -167,7 +167,7 @@ test('what does not prove itself is refused with its reason', () => {
     assert.match(refused.reason, pattern, name);
   }
   assert.ok(restored(resealed(body)).ok, 'the forger’s own tool works');
-  assert.equal(SNAPSHOT.schema, 'flockstep-snapshot-v4');
+  assert.equal(SNAPSHOT.schema, 'flockstep-snapshot-v5');
 });
 
 test('a roll stands last, alone, and names the segment that follows', () => {

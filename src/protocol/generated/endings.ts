@@ -6,9 +6,9 @@
  */
 export interface Endings {
 /**
- * Version 1 lacks last and parameters.
+ * Version 1 lacks last and parameters. Version 2 lacks origin, leftoversKilled and usage.
  */
-schema: ("flockstep-endings-v1" | "flockstep-endings-v2")
+schema: ("flockstep-endings-v1" | "flockstep-endings-v2" | "flockstep-endings-v3")
 epoch: string
 shard: number
 segment: string
@@ -83,12 +83,27 @@ parameters?: {
 name: string
 value: string
 }[]
+/**
+ * Which file the input is, however its path was spelled: the origin of an input root and the path below it.
+ */
+origin?: string
+/**
+ * Processes that the command left behind still held its output and were killed.
+ */
+leftoversKilled?: true
+/**
+ * Measured use of resources; a key is absent where it cannot be measured.
+ */
+usage?: {
+cpuMs?: number
+peakMemoryBytes?: number
+}
 }
 }[]
 digest: string
 }
 
-const schema31 = {"$schema":"https://json-schema.org/draft/2020-12/schema","$id":"flockstep-endings-v2","title":"Endings","description":"How the attempts of a retired ledger segment ended. Create-once: epochs/<epoch>/ledger/<shard>/endings-<first transaction>.json.","type":"object","additionalProperties":false,"required":["schema","epoch","shard","segment","endings","digest"],"properties":{"schema":{"enum":["flockstep-endings-v1","flockstep-endings-v2"],"description":"Version 1 lacks last and parameters.","type":"string"},"epoch":{"type":"string","pattern":"^[0-9a-f]{64}$"},"shard":{"type":"integer","minimum":0,"maximum":63},"segment":{"type":"string","pattern":"^[1-9][0-9]{0,15}-[0-9a-f]{32}$"},"endings":{"type":"array","maxItems":100000000,"items":{"type":"object","additionalProperties":false,"required":["item","token","result"],"properties":{"item":{"type":"string","pattern":"^[0-9a-f]{64}$","description":"Key of the item."},"token":{"type":"integer","minimum":1,"maximum":9007199254740991,"description":"Number of grants of this item so far: it only grows."},"record":{"type":"string","pattern":"^[0-9a-f]{64}$","description":"SHA-256 of its published result, if it has one."},"reason":{"type":"string","pattern":"^[^\\u0000]{0,512}$","description":"Why it failed."},"last":{"type":"string","pattern":"^[^\\u0000]{1,200}$","description":"Last line of its output; of standard error where it failed."},"result":{"description":"How the attempt ended.","type":"object","additionalProperties":false,"required":["exitStatus","signal","durationMs","stdout","stderr"],"properties":{"exitStatus":{"anyOf":[{"type":"null"},{"type":"integer","minimum":0,"maximum":255}]},"signal":{"anyOf":[{"type":"null"},{"type":"string","pattern":"^SIG[A-Z0-9+-]{1,16}$"}]},"durationMs":{"type":"integer","minimum":0,"maximum":9007199254740991},"stdout":{"type":"object","additionalProperties":false,"required":["bytes","sha256"],"properties":{"bytes":{"type":"integer","minimum":0,"maximum":9007199254740991},"sha256":{"type":"string","pattern":"^[0-9a-f]{64}$"}}},"stderr":{"type":"object","additionalProperties":false,"required":["bytes","sha256"],"properties":{"bytes":{"type":"integer","minimum":0,"maximum":9007199254740991},"sha256":{"type":"string","pattern":"^[0-9a-f]{64}$"}}},"timedOut":{"type":"boolean"},"finding":{"type":"string","enum":["crash"],"description":"What the command found out about its input by the way it ended."},"startedAt":{"type":"integer","minimum":0,"maximum":9007199254740991,"description":"Unix milliseconds, by the clock of its host."},"host":{"type":"string","pattern":"^[^\\u0000]{1,128}$"},"worker":{"type":"integer","minimum":1,"maximum":65535},"attempts":{"type":"integer","minimum":1,"maximum":9007199254740991,"description":"Attempts at the item, this one included."},"name":{"type":"string","pattern":"^[^\\u0000]{1,4096}$","description":"Of the item."},"content":{"type":"string","pattern":"^[0-9a-f]{64}$","description":"SHA-256 of the content, where the key is another."},"parameters":{"type":"array","maxItems":256,"description":"Values that the item was made of, instead of a file.","items":{"type":"object","additionalProperties":false,"required":["name","value"],"properties":{"name":{"type":"string","pattern":"^[^\\u0000]{1,256}$"},"value":{"type":"string","pattern":"^[^\\u0000]{0,4096}$"}}}}}}}}},"digest":{"type":"string","pattern":"^[0-9a-f]{64}$"}}};
+const schema31 = {"$schema":"https://json-schema.org/draft/2020-12/schema","$id":"flockstep-endings-v3","title":"Endings","description":"How the attempts of a retired ledger segment ended. Create-once: epochs/<epoch>/ledger/<shard>/endings-<first transaction>.json.","type":"object","additionalProperties":false,"required":["schema","epoch","shard","segment","endings","digest"],"properties":{"schema":{"type":"string","enum":["flockstep-endings-v1","flockstep-endings-v2","flockstep-endings-v3"],"description":"Version 1 lacks last and parameters. Version 2 lacks origin, leftoversKilled and usage."},"epoch":{"type":"string","pattern":"^[0-9a-f]{64}$"},"shard":{"type":"integer","minimum":0,"maximum":63},"segment":{"type":"string","pattern":"^[1-9][0-9]{0,15}-[0-9a-f]{32}$"},"endings":{"type":"array","maxItems":100000000,"items":{"type":"object","additionalProperties":false,"required":["item","token","result"],"properties":{"item":{"type":"string","pattern":"^[0-9a-f]{64}$","description":"Key of the item."},"token":{"type":"integer","minimum":1,"maximum":9007199254740991,"description":"Number of grants of this item so far: it only grows."},"record":{"type":"string","pattern":"^[0-9a-f]{64}$","description":"SHA-256 of its published result, if it has one."},"reason":{"type":"string","pattern":"^[^\\u0000]{0,512}$","description":"Why it failed."},"last":{"type":"string","pattern":"^[^\\u0000]{1,200}$","description":"Last line of its output; of standard error where it failed."},"result":{"description":"How the attempt ended.","type":"object","additionalProperties":false,"required":["exitStatus","signal","durationMs","stdout","stderr"],"properties":{"exitStatus":{"anyOf":[{"type":"null"},{"type":"integer","minimum":0,"maximum":255}]},"signal":{"anyOf":[{"type":"null"},{"type":"string","pattern":"^SIG[A-Z0-9+-]{1,16}$"}]},"durationMs":{"type":"integer","minimum":0,"maximum":9007199254740991},"stdout":{"type":"object","additionalProperties":false,"required":["bytes","sha256"],"properties":{"bytes":{"type":"integer","minimum":0,"maximum":9007199254740991},"sha256":{"type":"string","pattern":"^[0-9a-f]{64}$"}}},"stderr":{"type":"object","additionalProperties":false,"required":["bytes","sha256"],"properties":{"bytes":{"type":"integer","minimum":0,"maximum":9007199254740991},"sha256":{"type":"string","pattern":"^[0-9a-f]{64}$"}}},"timedOut":{"type":"boolean"},"finding":{"type":"string","enum":["crash"],"description":"What the command found out about its input by the way it ended."},"startedAt":{"type":"integer","minimum":0,"maximum":9007199254740991,"description":"Unix milliseconds, by the clock of its host."},"host":{"type":"string","pattern":"^[^\\u0000]{1,128}$"},"worker":{"type":"integer","minimum":1,"maximum":65535},"attempts":{"type":"integer","minimum":1,"maximum":9007199254740991,"description":"Attempts at the item, this one included."},"name":{"type":"string","pattern":"^[^\\u0000]{1,4096}$","description":"Of the item."},"content":{"type":"string","pattern":"^[0-9a-f]{64}$","description":"SHA-256 of the content, where the key is another."},"parameters":{"type":"array","maxItems":256,"description":"Values that the item was made of, instead of a file.","items":{"type":"object","additionalProperties":false,"required":["name","value"],"properties":{"name":{"type":"string","pattern":"^[^\\u0000]{1,256}$"},"value":{"type":"string","pattern":"^[^\\u0000]{0,4096}$"}}}},"origin":{"type":"string","pattern":"^[^\\u0000]{1,16384}$","description":"Which file the input is, however its path was spelled: the origin of an input root and the path below it."},"leftoversKilled":{"type":"boolean","const":true,"description":"Processes that the command left behind still held its output and were killed."},"usage":{"description":"Measured use of resources; a key is absent where it cannot be measured.","type":"object","additionalProperties":false,"required":[],"properties":{"cpuMs":{"type":"integer","minimum":0,"maximum":9007199254740991},"peakMemoryBytes":{"type":"integer","minimum":0,"maximum":9007199254740991}}}}}}}},"digest":{"type":"string","pattern":"^[0-9a-f]{64}$"}}};
 const func0 = Object.prototype.hasOwnProperty;
 const pattern4 = new RegExp("^[0-9a-f]{64}$", "u");
 const pattern5 = new RegExp("^[1-9][0-9]{0,15}-[0-9a-f]{32}$", "u");
@@ -99,9 +114,10 @@ const pattern13 = new RegExp("^[^\\u0000]{1,128}$", "u");
 const pattern14 = new RegExp("^[^\\u0000]{1,4096}$", "u");
 const pattern16 = new RegExp("^[^\\u0000]{1,256}$", "u");
 const pattern17 = new RegExp("^[^\\u0000]{0,4096}$", "u");
+const pattern18 = new RegExp("^[^\\u0000]{1,16384}$", "u");
 
 function validate20(data, {instancePath="", parentData, parentDataProperty, rootData=data, dynamicAnchors={}}={}){
-/*# sourceURL="flockstep-endings-v2" */;
+/*# sourceURL="flockstep-endings-v3" */;
 let vErrors = null;
 let errors = 0;
 const evaluated0 = validate20.evaluated;
@@ -135,7 +151,7 @@ if(typeof data0 !== "string"){
 validate20.errors = [{instancePath:instancePath+"/schema",schemaPath:"#/properties/schema/type",keyword:"type",params:{type: "string"},message:"must be string"}];
 return false;
 }
-if(!((data0 === "flockstep-endings-v1") || (data0 === "flockstep-endings-v2"))){
+if(!(((data0 === "flockstep-endings-v1") || (data0 === "flockstep-endings-v2")) || (data0 === "flockstep-endings-v3"))){
 validate20.errors = [{instancePath:instancePath+"/schema",schemaPath:"#/properties/schema/enum",keyword:"enum",params:{allowedValues: schema31.properties.schema.enum},message:"must be equal to one of the allowed values"}];
 return false;
 }
@@ -1000,6 +1016,128 @@ var valid3 = _errs72 === errors;
 else {
 var valid3 = true;
 }
+if(valid3){
+if(data11.origin !== undefined && func0.call(data11, "origin")){
+let data33 = data11.origin;
+const _errs81 = errors;
+if(errors === _errs81){
+if(typeof data33 === "string"){
+if(!pattern18.test(data33)){
+validate20.errors = [{instancePath:instancePath+"/endings/" + i0+"/result/origin",schemaPath:"#/properties/endings/items/properties/result/properties/origin/pattern",keyword:"pattern",params:{pattern: "^[^\\u0000]{1,16384}$"},message:"must match pattern \""+"^[^\\u0000]{1,16384}$"+"\""}];
+return false;
+}
+}
+else {
+validate20.errors = [{instancePath:instancePath+"/endings/" + i0+"/result/origin",schemaPath:"#/properties/endings/items/properties/result/properties/origin/type",keyword:"type",params:{type: "string"},message:"must be string"}];
+return false;
+}
+}
+var valid3 = _errs81 === errors;
+}
+else {
+var valid3 = true;
+}
+if(valid3){
+if(data11.leftoversKilled !== undefined && func0.call(data11, "leftoversKilled")){
+let data34 = data11.leftoversKilled;
+const _errs83 = errors;
+if(typeof data34 !== "boolean"){
+validate20.errors = [{instancePath:instancePath+"/endings/" + i0+"/result/leftoversKilled",schemaPath:"#/properties/endings/items/properties/result/properties/leftoversKilled/type",keyword:"type",params:{type: "boolean"},message:"must be boolean"}];
+return false;
+}
+if(true !== data34){
+validate20.errors = [{instancePath:instancePath+"/endings/" + i0+"/result/leftoversKilled",schemaPath:"#/properties/endings/items/properties/result/properties/leftoversKilled/const",keyword:"const",params:{allowedValue: true},message:"must be equal to constant"}];
+return false;
+}
+var valid3 = _errs83 === errors;
+}
+else {
+var valid3 = true;
+}
+if(valid3){
+if(data11.usage !== undefined && func0.call(data11, "usage")){
+let data35 = data11.usage;
+const _errs85 = errors;
+if(errors === _errs85){
+if(data35 && typeof data35 == "object" && !Array.isArray(data35)){
+const _errs87 = errors;
+for(const key6 of Object.keys(data35)){
+if(!((key6 === "cpuMs") || (key6 === "peakMemoryBytes"))){
+validate20.errors = [{instancePath:instancePath+"/endings/" + i0+"/result/usage",schemaPath:"#/properties/endings/items/properties/result/properties/usage/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key6},message:"must NOT have additional properties"}];
+return false;
+break;
+}
+}
+if(_errs87 === errors){
+if(data35.cpuMs !== undefined && func0.call(data35, "cpuMs")){
+let data36 = data35.cpuMs;
+const _errs88 = errors;
+if(!(((typeof data36 == "number") && (!(data36 % 1) && !isNaN(data36))) && (isFinite(data36)))){
+validate20.errors = [{instancePath:instancePath+"/endings/" + i0+"/result/usage/cpuMs",schemaPath:"#/properties/endings/items/properties/result/properties/usage/properties/cpuMs/type",keyword:"type",params:{type: "integer"},message:"must be integer"}];
+return false;
+}
+if(errors === _errs88){
+if((typeof data36 == "number") && (isFinite(data36))){
+if(data36 > 9007199254740991 || isNaN(data36)){
+validate20.errors = [{instancePath:instancePath+"/endings/" + i0+"/result/usage/cpuMs",schemaPath:"#/properties/endings/items/properties/result/properties/usage/properties/cpuMs/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"}];
+return false;
+}
+else {
+if(data36 < 0 || isNaN(data36)){
+validate20.errors = [{instancePath:instancePath+"/endings/" + i0+"/result/usage/cpuMs",schemaPath:"#/properties/endings/items/properties/result/properties/usage/properties/cpuMs/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"}];
+return false;
+}
+}
+}
+}
+var valid10 = _errs88 === errors;
+}
+else {
+var valid10 = true;
+}
+if(valid10){
+if(data35.peakMemoryBytes !== undefined && func0.call(data35, "peakMemoryBytes")){
+let data37 = data35.peakMemoryBytes;
+const _errs90 = errors;
+if(!(((typeof data37 == "number") && (!(data37 % 1) && !isNaN(data37))) && (isFinite(data37)))){
+validate20.errors = [{instancePath:instancePath+"/endings/" + i0+"/result/usage/peakMemoryBytes",schemaPath:"#/properties/endings/items/properties/result/properties/usage/properties/peakMemoryBytes/type",keyword:"type",params:{type: "integer"},message:"must be integer"}];
+return false;
+}
+if(errors === _errs90){
+if((typeof data37 == "number") && (isFinite(data37))){
+if(data37 > 9007199254740991 || isNaN(data37)){
+validate20.errors = [{instancePath:instancePath+"/endings/" + i0+"/result/usage/peakMemoryBytes",schemaPath:"#/properties/endings/items/properties/result/properties/usage/properties/peakMemoryBytes/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"}];
+return false;
+}
+else {
+if(data37 < 0 || isNaN(data37)){
+validate20.errors = [{instancePath:instancePath+"/endings/" + i0+"/result/usage/peakMemoryBytes",schemaPath:"#/properties/endings/items/properties/result/properties/usage/properties/peakMemoryBytes/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"}];
+return false;
+}
+}
+}
+}
+var valid10 = _errs90 === errors;
+}
+else {
+var valid10 = true;
+}
+}
+}
+}
+else {
+validate20.errors = [{instancePath:instancePath+"/endings/" + i0+"/result/usage",schemaPath:"#/properties/endings/items/properties/result/properties/usage/type",keyword:"type",params:{type: "object"},message:"must be object"}];
+return false;
+}
+}
+var valid3 = _errs85 === errors;
+}
+else {
+var valid3 = true;
+}
+}
+}
+}
 }
 }
 }
@@ -1058,11 +1196,11 @@ var valid0 = true;
 }
 if(valid0){
 if(data.digest !== undefined && func0.call(data, "digest")){
-let data33 = data.digest;
-const _errs81 = errors;
-if(errors === _errs81){
-if(typeof data33 === "string"){
-if(!pattern4.test(data33)){
+let data38 = data.digest;
+const _errs92 = errors;
+if(errors === _errs92){
+if(typeof data38 === "string"){
+if(!pattern4.test(data38)){
 validate20.errors = [{instancePath:instancePath+"/digest",schemaPath:"#/properties/digest/pattern",keyword:"pattern",params:{pattern: "^[0-9a-f]{64}$"},message:"must match pattern \""+"^[0-9a-f]{64}$"+"\""}];
 return false;
 }
@@ -1072,7 +1210,7 @@ validate20.errors = [{instancePath:instancePath+"/digest",schemaPath:"#/properti
 return false;
 }
 }
-var valid0 = _errs81 === errors;
+var valid0 = _errs92 === errors;
 }
 else {
 var valid0 = true;

@@ -6,9 +6,9 @@
  */
 export interface Evidence {
 /**
- * In version 1 the clients held one lock in turn, in phases of their own, and holders is absent.
+ * In version 1 the clients held one lock in turn, in phases of their own, and holders is absent. Version 2 lacks lock.
  */
-schema: ("flockstep-evidence-v1" | "flockstep-evidence-v2")
+schema: ("flockstep-evidence-v1" | "flockstep-evidence-v2" | "flockstep-evidence-v3")
 epoch: string
 view: number
 generation: string
@@ -108,10 +108,14 @@ error: string
 } | null)
 transcript: string
 error: string
+/**
+ * Kind of lock; absent: flock.
+ */
+lock?: ("flock" | "fcntl" | "names")
 digest: string
 }
 
-const schema31 = {"$schema":"https://json-schema.org/draft/2020-12/schema","$id":"flockstep-evidence-v1","title":"Evidence","description":"One qualification as one master saw it. Create-once: epochs/<epoch>/evidence/<view>.<generation>.json.","type":"object","additionalProperties":false,"required":["schema","epoch","view","generation","writer","clean","verified","scope","clients","syntheticTopology","members","representatives","counts","ways","operations","phases","elapsedMs","visibility","transcript","error","digest"],"properties":{"schema":{"type":"string","enum":["flockstep-evidence-v1","flockstep-evidence-v2"],"description":"In version 1 the clients held one lock in turn, in phases of their own, and holders is absent."},"epoch":{"type":"string","pattern":"^[0-9a-f]{64}$"},"view":{"type":"integer","minimum":1,"maximum":9007199254740991},"generation":{"type":"string","pattern":"^(0|[1-9][0-9]{0,18})$"},"writer":{"type":"integer","minimum":0,"maximum":65535,"description":"Whose probes and times these are."},"clean":{"type":"boolean"},"verified":{"type":"boolean"},"scope":{"enum":["same-client-v1","cross-client-files-v1","none"],"type":"string"},"clients":{"type":"integer","minimum":0,"maximum":9007199254740991},"syntheticTopology":{"type":"boolean"},"members":{"type":"array","maxItems":4096,"items":{"type":"object","additionalProperties":false,"required":["rank","client","synthetic","host","kernel","mount"],"properties":{"rank":{"type":"integer","minimum":0,"maximum":65535},"client":{"type":"string","pattern":"^[^\\u0000]{0,512}$","description":"Empty for a member that could not tell."},"synthetic":{"type":"boolean"},"host":{"type":"string","pattern":"^[^\\u0000]{0,512}$","description":"Diagnosis, as the rest of a member; empty when nobody told."},"kernel":{"type":"string","pattern":"^[^\\u0000]{0,512}$"},"mount":{"type":"object","additionalProperties":false,"required":["type","source","options","server"],"properties":{"type":{"type":"string","pattern":"^[^\\u0000]{0,512}$"},"source":{"type":"string","pattern":"^[^\\u0000]{0,512}$"},"options":{"type":"string","pattern":"^[^\\u0000]{0,512}$"},"server":{"type":"string","pattern":"^[^\\u0000]{0,512}$","description":"Address or name of the server where the mount says it, else empty."}}}}}},"representatives":{"type":"array","maxItems":4096,"items":{"type":"integer","minimum":0,"maximum":65535}},"holders":{"type":"array","maxItems":4096,"items":{"type":"integer","minimum":0,"maximum":65535},"description":"Representatives that held a lock: all, or the part of many clients whose turn it was."},"counts":{"type":"object","additionalProperties":false,"required":["rounds","contentionChecks","releaseChecks","visibilityChecks","identityChecks"],"properties":{"rounds":{"type":"integer","minimum":0,"maximum":9007199254740991},"contentionChecks":{"type":"integer","minimum":0,"maximum":9007199254740991},"releaseChecks":{"type":"integer","minimum":0,"maximum":9007199254740991},"visibilityChecks":{"type":"integer","minimum":0,"maximum":9007199254740991},"identityChecks":{"type":"integer","minimum":0,"maximum":9007199254740991}}},"ways":{"type":"array","maxItems":2,"items":{"enum":["reopen","fresh-name"],"type":"string"}},"operations":{"type":"array","maxItems":9,"items":{"enum":["file_fsync","directory_fsync","same_directory_replace","cross_directory_replace","publication_replace","hard_link","durable_unlink","advisory_lock_exclusion","advisory_lock_release"],"type":"string"},"description":"Local probes that held on the writer."},"phases":{"type":"array","maxItems":32768,"items":{"type":"object","additionalProperties":false,"required":["phase","localMs","elapsedMs"],"properties":{"phase":{"type":"string","pattern":"^[a-z0-9-]{1,64}$"},"localMs":{"type":"number","minimum":0},"elapsedMs":{"type":"number","minimum":0}}}},"elapsedMs":{"type":"number","minimum":0},"visibility":{"anyOf":[{"type":"object","additionalProperties":false,"required":["verdict","deadlineMs","measurements","error"],"properties":{"verdict":{"enum":["seen","late","failed"],"type":"string"},"deadlineMs":{"type":"number","minimum":0},"measurements":{"type":"array","maxItems":65536,"items":{"type":"object","additionalProperties":false,"required":["kind","writer","reader","delayMs","error"],"properties":{"kind":{"enum":["created-name","replaced-file","in-place-rewrite"],"type":"string"},"writer":{"type":"integer","minimum":0,"maximum":65535},"reader":{"type":"integer","minimum":0,"maximum":65535},"delayMs":{"anyOf":[{"type":"number","minimum":0},{"type":"null"}],"description":"From hearing of the write until seeing it, on the reader's clock; null when not seen in time."},"error":{"type":"string","pattern":"^[^\\u0000]{0,512}$","description":"Empty unless the reader could not measure."}}}},"error":{"type":"string","pattern":"^[^\\u0000]{0,512}$"}}},{"type":"null"}],"description":"How soon clients saw each other's writes; says nothing about the lock. Null when not measured with this generation."},"transcript":{"type":"string","pattern":"^([0-9a-f]{64})?$"},"error":{"type":"string","pattern":"^[^\\u0000]{0,512}$"},"digest":{"type":"string","pattern":"^[0-9a-f]{64}$"}}};
+const schema31 = {"$schema":"https://json-schema.org/draft/2020-12/schema","$id":"flockstep-evidence-v3","title":"Evidence","description":"One qualification as one master saw it. Create-once: epochs/<epoch>/evidence/<view>.<generation>.json.","type":"object","additionalProperties":false,"required":["schema","epoch","view","generation","writer","clean","verified","scope","clients","syntheticTopology","members","representatives","counts","ways","operations","phases","elapsedMs","visibility","transcript","error","digest"],"properties":{"schema":{"type":"string","enum":["flockstep-evidence-v1","flockstep-evidence-v2","flockstep-evidence-v3"],"description":"In version 1 the clients held one lock in turn, in phases of their own, and holders is absent. Version 2 lacks lock."},"epoch":{"type":"string","pattern":"^[0-9a-f]{64}$"},"view":{"type":"integer","minimum":1,"maximum":9007199254740991},"generation":{"type":"string","pattern":"^(0|[1-9][0-9]{0,18})$"},"writer":{"type":"integer","minimum":0,"maximum":65535,"description":"Whose probes and times these are."},"clean":{"type":"boolean"},"verified":{"type":"boolean"},"scope":{"enum":["same-client-v1","cross-client-files-v1","none"],"type":"string"},"clients":{"type":"integer","minimum":0,"maximum":9007199254740991},"syntheticTopology":{"type":"boolean"},"members":{"type":"array","maxItems":4096,"items":{"type":"object","additionalProperties":false,"required":["rank","client","synthetic","host","kernel","mount"],"properties":{"rank":{"type":"integer","minimum":0,"maximum":65535},"client":{"type":"string","pattern":"^[^\\u0000]{0,512}$","description":"Empty for a member that could not tell."},"synthetic":{"type":"boolean"},"host":{"type":"string","pattern":"^[^\\u0000]{0,512}$","description":"Diagnosis, as the rest of a member; empty when nobody told."},"kernel":{"type":"string","pattern":"^[^\\u0000]{0,512}$"},"mount":{"type":"object","additionalProperties":false,"required":["type","source","options","server"],"properties":{"type":{"type":"string","pattern":"^[^\\u0000]{0,512}$"},"source":{"type":"string","pattern":"^[^\\u0000]{0,512}$"},"options":{"type":"string","pattern":"^[^\\u0000]{0,512}$"},"server":{"type":"string","pattern":"^[^\\u0000]{0,512}$","description":"Address or name of the server where the mount says it, else empty."}}}}}},"representatives":{"type":"array","maxItems":4096,"items":{"type":"integer","minimum":0,"maximum":65535}},"holders":{"type":"array","maxItems":4096,"items":{"type":"integer","minimum":0,"maximum":65535},"description":"Representatives that held a lock: all, or the part of many clients whose turn it was."},"counts":{"type":"object","additionalProperties":false,"required":["rounds","contentionChecks","releaseChecks","visibilityChecks","identityChecks"],"properties":{"rounds":{"type":"integer","minimum":0,"maximum":9007199254740991},"contentionChecks":{"type":"integer","minimum":0,"maximum":9007199254740991},"releaseChecks":{"type":"integer","minimum":0,"maximum":9007199254740991},"visibilityChecks":{"type":"integer","minimum":0,"maximum":9007199254740991},"identityChecks":{"type":"integer","minimum":0,"maximum":9007199254740991}}},"ways":{"type":"array","maxItems":2,"items":{"enum":["reopen","fresh-name"],"type":"string"}},"operations":{"type":"array","maxItems":9,"items":{"enum":["file_fsync","directory_fsync","same_directory_replace","cross_directory_replace","publication_replace","hard_link","durable_unlink","advisory_lock_exclusion","advisory_lock_release"],"type":"string"},"description":"Local probes that held on the writer."},"phases":{"type":"array","maxItems":32768,"items":{"type":"object","additionalProperties":false,"required":["phase","localMs","elapsedMs"],"properties":{"phase":{"type":"string","pattern":"^[a-z0-9-]{1,64}$"},"localMs":{"type":"number","minimum":0},"elapsedMs":{"type":"number","minimum":0}}}},"elapsedMs":{"type":"number","minimum":0},"visibility":{"anyOf":[{"type":"object","additionalProperties":false,"required":["verdict","deadlineMs","measurements","error"],"properties":{"verdict":{"enum":["seen","late","failed"],"type":"string"},"deadlineMs":{"type":"number","minimum":0},"measurements":{"type":"array","maxItems":65536,"items":{"type":"object","additionalProperties":false,"required":["kind","writer","reader","delayMs","error"],"properties":{"kind":{"enum":["created-name","replaced-file","in-place-rewrite"],"type":"string"},"writer":{"type":"integer","minimum":0,"maximum":65535},"reader":{"type":"integer","minimum":0,"maximum":65535},"delayMs":{"anyOf":[{"type":"number","minimum":0},{"type":"null"}],"description":"From hearing of the write until seeing it, on the reader's clock; null when not seen in time."},"error":{"type":"string","pattern":"^[^\\u0000]{0,512}$","description":"Empty unless the reader could not measure."}}}},"error":{"type":"string","pattern":"^[^\\u0000]{0,512}$"}}},{"type":"null"}],"description":"How soon clients saw each other's writes; says nothing about the lock. Null when not measured with this generation."},"transcript":{"type":"string","pattern":"^([0-9a-f]{64})?$"},"error":{"type":"string","pattern":"^[^\\u0000]{0,512}$"},"lock":{"type":"string","enum":["flock","fcntl","names"],"description":"Kind of lock; absent: flock."},"digest":{"type":"string","pattern":"^[0-9a-f]{64}$"}}};
 const func0 = Object.prototype.hasOwnProperty;
 const pattern4 = new RegExp("^[0-9a-f]{64}$", "u");
 const pattern5 = new RegExp("^(0|[1-9][0-9]{0,18})$", "u");
@@ -120,7 +124,7 @@ const pattern13 = new RegExp("^[a-z0-9-]{1,64}$", "u");
 const pattern16 = new RegExp("^([0-9a-f]{64})?$", "u");
 
 function validate20(data, {instancePath="", parentData, parentDataProperty, rootData=data, dynamicAnchors={}}={}){
-/*# sourceURL="flockstep-evidence-v1" */;
+/*# sourceURL="flockstep-evidence-v3" */;
 let vErrors = null;
 let errors = 0;
 const evaluated0 = validate20.evaluated;
@@ -154,7 +158,7 @@ if(typeof data0 !== "string"){
 validate20.errors = [{instancePath:instancePath+"/schema",schemaPath:"#/properties/schema/type",keyword:"type",params:{type: "string"},message:"must be string"}];
 return false;
 }
-if(!((data0 === "flockstep-evidence-v1") || (data0 === "flockstep-evidence-v2"))){
+if(!(((data0 === "flockstep-evidence-v1") || (data0 === "flockstep-evidence-v2")) || (data0 === "flockstep-evidence-v3"))){
 validate20.errors = [{instancePath:instancePath+"/schema",schemaPath:"#/properties/schema/enum",keyword:"enum",params:{allowedValues: schema31.properties.schema.enum},message:"must be equal to one of the allowed values"}];
 return false;
 }
@@ -1670,12 +1674,29 @@ else {
 var valid0 = true;
 }
 if(valid0){
-if(data.digest !== undefined && func0.call(data, "digest")){
-let data55 = data.digest;
+if(data.lock !== undefined && func0.call(data, "lock")){
+let data55 = data.lock;
 const _errs126 = errors;
-if(errors === _errs126){
-if(typeof data55 === "string"){
-if(!pattern4.test(data55)){
+if(typeof data55 !== "string"){
+validate20.errors = [{instancePath:instancePath+"/lock",schemaPath:"#/properties/lock/type",keyword:"type",params:{type: "string"},message:"must be string"}];
+return false;
+}
+if(!(((data55 === "flock") || (data55 === "fcntl")) || (data55 === "names"))){
+validate20.errors = [{instancePath:instancePath+"/lock",schemaPath:"#/properties/lock/enum",keyword:"enum",params:{allowedValues: schema31.properties.lock.enum},message:"must be equal to one of the allowed values"}];
+return false;
+}
+var valid0 = _errs126 === errors;
+}
+else {
+var valid0 = true;
+}
+if(valid0){
+if(data.digest !== undefined && func0.call(data, "digest")){
+let data56 = data.digest;
+const _errs128 = errors;
+if(errors === _errs128){
+if(typeof data56 === "string"){
+if(!pattern4.test(data56)){
 validate20.errors = [{instancePath:instancePath+"/digest",schemaPath:"#/properties/digest/pattern",keyword:"pattern",params:{pattern: "^[0-9a-f]{64}$"},message:"must match pattern \""+"^[0-9a-f]{64}$"+"\""}];
 return false;
 }
@@ -1685,10 +1706,11 @@ validate20.errors = [{instancePath:instancePath+"/digest",schemaPath:"#/properti
 return false;
 }
 }
-var valid0 = _errs126 === errors;
+var valid0 = _errs128 === errors;
 }
 else {
 var valid0 = true;
+}
 }
 }
 }

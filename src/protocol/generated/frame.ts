@@ -6,9 +6,9 @@
  */
 export interface Frame {
 /**
- * Version 1 says nothing of shards but their positions; version 2 nothing of what all masters say together; version 3 nothing of listings of the inputs.
+ * Version 1 says nothing of shards but their positions; version 2 nothing of what all masters say together; version 3 nothing of listings of the inputs. Version 4 says nothing of selections.
  */
-schema: ("flockstep-frame-v1" | "flockstep-frame-v2" | "flockstep-frame-v3" | "flockstep-frame-v4")
+schema: ("flockstep-frame-v1" | "flockstep-frame-v2" | "flockstep-frame-v3" | "flockstep-frame-v4" | "flockstep-frame-v5")
 /**
  * Empty until a view is known.
  */
@@ -194,6 +194,18 @@ pendingIn: number[]
  * @maxItems 256
  */
 failedIn: number[]
+/**
+ * Open or failed items outside the selection. The other counts leave them out.
+ */
+setAside?: number
+/**
+ * Items among the done and committing ones that are outside the selection.
+ */
+earlier?: number
+/**
+ * Failed items that an earlier run left and that the selection has named again.
+ */
+failedBefore?: number
 }
 /**
  * Root's alone: items of the whole job, as all masters say.
@@ -205,6 +217,18 @@ leased: number
 committing: number
 done: number
 failed: number
+/**
+ * Open or failed items outside the selection. The other counts leave them out.
+ */
+setAside?: number
+/**
+ * Items among the done and committing ones that are outside the selection.
+ */
+earlier?: number
+/**
+ * Failed items that an earlier run left and that the selection has named again.
+ */
+failedBefore?: number
 }
 /**
  * Root's alone: what the members say together, for those who read no register but root's.
@@ -311,7 +335,7 @@ found: number
 added: number
 }
 
-const schema31 = {"$schema":"https://json-schema.org/draft/2020-12/schema","$id":"flockstep-frame-v4","title":"Frame","description":"The state of one master, as its register says it. One line of a register file, or a file of its own below the register's directory.","type":"object","additionalProperties":false,"required":["schema","epoch","view","run","rank","incarnation","sequence","heartbeat","lifecycle","contribution","decision","work","probe","vote","renewal","stop","failure","carrier","calls","digest"],"$defs":{"listing":{"description":"Of a listing of the inputs, one share in `shares` is in the ledger.","type":"object","additionalProperties":false,"required":["names","shares","found","added"],"properties":{"names":{"type":"string","pattern":"^[0-9a-f]{32}$","description":"Digest of all names that were listed."},"shares":{"type":"integer","minimum":1,"maximum":1024},"found":{"type":"integer","minimum":0,"maximum":9007199254740991},"added":{"type":"integer","minimum":0,"maximum":9007199254740991}}}},"properties":{"schema":{"type":"string","enum":["flockstep-frame-v1","flockstep-frame-v2","flockstep-frame-v3","flockstep-frame-v4"],"description":"Version 1 says nothing of shards but their positions; version 2 nothing of what all masters say together; version 3 nothing of listings of the inputs."},"epoch":{"type":"string","pattern":"^([0-9a-f]{64})?$","description":"Empty until a view is known."},"view":{"type":"integer","minimum":0,"maximum":9007199254740991,"description":"0 until a view is known."},"run":{"type":"string","pattern":"^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$"},"rank":{"anyOf":[{"type":"null"},{"type":"integer","minimum":0,"maximum":65535}]},"incarnation":{"type":"string","pattern":"^[0-9a-f]{32}$"},"sequence":{"type":"integer","minimum":1,"maximum":9007199254740991,"description":"Grows with every write of this register."},"heartbeat":{"type":"integer","minimum":0,"maximum":9007199254740991,"description":"Grows while the master's event loop runs."},"lifecycle":{"type":"string","enum":["joining","qualifying","running","suspended","draining","leaving","stopping","left","failed"]},"contribution":{"anyOf":[{"type":"null"},{"description":"This master's word in the exchange under way.","type":"object","additionalProperties":false,"required":["token","phase","payload","ahead"],"properties":{"token":{"type":"string","pattern":"^[0-9a-f]{64}$"},"phase":{"type":"string","pattern":"^[a-z0-9-]{1,64}$"},"payload":{"type":"object","$comment":"opaque","description":"Validated a second time against the schema of its phase."},"ahead":{"type":"array","maxItems":32,"description":"Words for the phases that follow: those in which this master has nothing to do, and those that it has said since.","items":{"type":"object","additionalProperties":false,"required":["phase","payload"],"properties":{"phase":{"type":"string","pattern":"^[a-z0-9-]{1,64}$"},"payload":{"type":"object","$comment":"opaque","description":"Validated a second time against the schema of its phase."}}}}}}]},"decision":{"anyOf":[{"type":"null"},{"description":"Root's last decision.","type":"object","additionalProperties":false,"required":["token","phase","ok","error","records","recordsDigest","earlier"],"properties":{"token":{"type":"string","pattern":"^[0-9a-f]{64}$"},"phase":{"type":"string","pattern":"^[a-z0-9-]{1,64}$"},"ok":{"type":"boolean"},"error":{"type":"string","pattern":"^[^\\u0000]{0,512}$"},"records":{"type":"array","maxItems":4096,"items":{"type":"object","$comment":"opaque","description":"Validated a second time against the schema of its phase."},"description":"Payloads in rank order; empty when not ok or when they stand in a payload file."},"recordsDigest":{"type":"string","pattern":"^([0-9a-f]{64})?$","description":"Digest of the payload file that holds the records, or empty."},"earlier":{"type":"array","maxItems":32,"description":"Decisions before this one that some master may not have taken yet, in order; all are ok.","items":{"type":"object","additionalProperties":false,"required":["phase","records","recordsDigest"],"properties":{"phase":{"type":"string","pattern":"^[a-z0-9-]{1,64}$"},"records":{"type":"array","maxItems":4096,"items":{"type":"object","$comment":"opaque","description":"Validated a second time against the schema of its phase."},"description":"Payloads in rank order; empty when not ok or when they stand in a payload file."},"recordsDigest":{"type":"string","pattern":"^([0-9a-f]{64})?$","description":"Digest of the payload file that holds the records, or empty."}}}}}}]},"work":{"anyOf":[{"type":"null"},{"description":"Doorbells of the ledger and counters.","type":"object","additionalProperties":false,"required":["idle","positions","active","unbegun","published","failed","attempts","imported"],"properties":{"idle":{"type":"boolean"},"positions":{"type":"array","maxItems":256,"items":{"type":"integer","minimum":0,"maximum":9007199254740991},"description":"Per shard: the highest transaction that this master knows to exist."},"active":{"type":"integer","minimum":0,"maximum":9007199254740991},"unbegun":{"type":"integer","minimum":0,"maximum":9007199254740991,"description":"Leases of this master whose command has not started."},"published":{"type":"integer","minimum":0,"maximum":9007199254740991},"failed":{"type":"integer","minimum":0,"maximum":9007199254740991},"attempts":{"type":"integer","minimum":0,"maximum":9007199254740991},"imported":{"type":"boolean","description":"This master's share of the inputs is in the ledger."},"sources":{"type":"string","pattern":"^[0-9a-f]{32}$","description":"Digest of where this master's inputs come from."},"listing":{"$ref":"#/$defs/listing"},"hungry":{"type":"integer","minimum":0,"maximum":9007199254740991,"description":"Workers for which this master knows of no item."},"taken":{"type":"integer","minimum":0,"maximum":9007199254740991,"description":"Leases that this master has taken so far."},"failing":{"type":"boolean","description":"The commands of this master all fail, and at once."},"shown":{"description":"For people who look on. Left out where the register has no room for it.","type":"object","additionalProperties":false,"required":["workers","busy","held","failures"],"properties":{"workers":{"type":"integer","minimum":0,"maximum":65536},"busy":{"type":"integer","minimum":0,"maximum":65536,"description":"Workers that run a command."},"held":{"type":"integer","minimum":0,"maximum":9007199254740991,"description":"Leases of this master."},"slowest":{"description":"The item that has been running for the longest time.","type":"object","additionalProperties":false,"required":["item","name","ranMs"],"properties":{"item":{"type":"string","pattern":"^[0-9a-f]{12}$"},"name":{"type":"string","pattern":"^[^\\u0000]{0,64}$"},"ranMs":{"type":"integer","minimum":0,"maximum":9007199254740991}}},"failures":{"type":"array","maxItems":2,"description":"The newest ones, the newest last.","items":{"type":"object","additionalProperties":false,"required":["number","item","name","reason","said"],"properties":{"number":{"type":"integer","minimum":1,"maximum":9007199254740991,"description":"Among the failures of this master."},"item":{"type":"string","pattern":"^[0-9a-f]{12}$"},"name":{"type":"string","pattern":"^[^\\u0000]{0,64}$"},"reason":{"type":"string","pattern":"^[^\\u0000]{0,64}$"},"said":{"type":"string","pattern":"^[^\\u0000]{0,128}$","description":"Last line that the command wrote."}}}}}},"home":{"description":"Items of the shards that this master vouches for, once it has read them in this view.","type":"object","additionalProperties":false,"required":["items","pending","leased","committing","done","failed","pendingIn","failedIn"],"properties":{"items":{"type":"integer","minimum":0,"maximum":9007199254740991},"pending":{"type":"integer","minimum":0,"maximum":9007199254740991},"leased":{"type":"integer","minimum":0,"maximum":9007199254740991},"committing":{"type":"integer","minimum":0,"maximum":9007199254740991},"done":{"type":"integer","minimum":0,"maximum":9007199254740991},"failed":{"type":"integer","minimum":0,"maximum":9007199254740991},"pendingIn":{"type":"array","maxItems":256,"items":{"type":"integer","minimum":0,"maximum":255},"description":"Shards with pending items."},"failedIn":{"type":"array","maxItems":256,"items":{"type":"integer","minimum":0,"maximum":255},"description":"Shards with failed items."}}},"totals":{"description":"Root's alone: items of the whole job, as all masters say.","type":"object","additionalProperties":false,"required":["items","pending","leased","committing","done","failed"],"properties":{"items":{"type":"integer","minimum":0,"maximum":9007199254740991},"pending":{"type":"integer","minimum":0,"maximum":9007199254740991},"leased":{"type":"integer","minimum":0,"maximum":9007199254740991},"committing":{"type":"integer","minimum":0,"maximum":9007199254740991},"done":{"type":"integer","minimum":0,"maximum":9007199254740991},"failed":{"type":"integer","minimum":0,"maximum":9007199254740991}}},"all":{"description":"Root's alone: what the members say together, for those who read no register but root's.","type":"object","additionalProperties":false,"required":["imported","hungry","taken","pendingIn","failedIn","failing","calling","mailed"],"properties":{"imported":{"type":"boolean","description":"The shares of all members are in the ledger."},"listing":{"$ref":"#/$defs/listing"},"hungry":{"type":"integer","minimum":0,"maximum":9007199254740991},"taken":{"type":"integer","minimum":0,"maximum":9007199254740991,"description":"Leases that were taken by members whose commands do not all fail."},"pendingIn":{"type":"array","maxItems":256,"items":{"type":"integer","minimum":0,"maximum":255},"description":"Shards with pending items."},"failedIn":{"type":"array","maxItems":256,"items":{"type":"integer","minimum":0,"maximum":255},"description":"Shards with failed items."},"failing":{"type":"array","maxItems":64,"items":{"type":"integer","minimum":0,"maximum":65535},"description":"Ranks of members whose commands all fail, the lowest ones."},"calling":{"type":"array","maxItems":64,"items":{"type":"integer","minimum":0,"maximum":65535},"description":"Ranks of members that ring for others, the lowest ones: their registers are read by all."},"mailed":{"type":"boolean","description":"Somebody has put calls into files: each member lists its mailbox."}}}}}]},"probe":{"anyOf":[{"type":"null"},{"description":"Root's quiescence probe.","type":"object","additionalProperties":false,"required":["token","verdict"],"properties":{"token":{"type":"string","pattern":"^[0-9a-f]{64}$"},"verdict":{"type":"string","enum":["prepare","commit","abort"]}}}]},"vote":{"anyOf":[{"type":"null"},{"description":"Answer to the probe; `ledger` is the digest of the positions voted on.","type":"object","additionalProperties":false,"required":["token","idle","ledger","committed"],"properties":{"token":{"type":"string","pattern":"^[0-9a-f]{64}$"},"idle":{"type":"boolean"},"ledger":{"type":"string","pattern":"^[0-9a-f]{64}$"},"committed":{"type":"boolean"}}}]},"renewal":{"anyOf":[{"type":"null"},{"type":"object","$comment":"opaque","description":"Judged as a renewal request; a wrong one is quarantined and counted."}],"description":"Root's last request to renew the proof."},"stop":{"anyOf":[{"type":"null"},{"description":"This master was asked to stop.","type":"object","additionalProperties":false,"required":["kind"],"properties":{"kind":{"type":"string","enum":["drain","now"]}}}]},"failure":{"anyOf":[{"type":"null"},{"description":"This master has failed; the others stop with the same cause.","type":"object","additionalProperties":false,"required":["failedGeneration","code","text"],"properties":{"failedGeneration":{"type":"string","pattern":"^(0|[1-9][0-9]{0,18})$","description":"Generation whose renewal failed, or \"0\" when none did: whoever had no part in it counts it too."},"code":{"type":"string","pattern":"^E_[A-Z_]{1,40}$"},"text":{"type":"string","pattern":"^[^\\u0000]{0,512}$"}}}]},"carrier":{"description":"How this register travels, and how this master sees the registers of others.","type":"object","additionalProperties":false,"required":["uses","sees"],"properties":{"uses":{"type":"string","enum":["in-place","both","fresh-name"],"description":"Where frames after this one stand."},"sees":{"type":"string","enum":["unknown","either","in-place","fresh-name"],"description":"Which way shows this master what others write without delay."}}},"calls":{"$comment":"opaque","description":"Null, or the doorbells of calls and replies. Judged bell by bell; wrong ones are counted and ring nobody."},"digest":{"type":"string","pattern":"^[0-9a-f]{64}$"}}};
+const schema31 = {"$schema":"https://json-schema.org/draft/2020-12/schema","$id":"flockstep-frame-v5","title":"Frame","description":"The state of one master, as its register says it. One line of a register file, or a file of its own below the register's directory.","type":"object","additionalProperties":false,"required":["schema","epoch","view","run","rank","incarnation","sequence","heartbeat","lifecycle","contribution","decision","work","probe","vote","renewal","stop","failure","carrier","calls","digest"],"$defs":{"listing":{"description":"Of a listing of the inputs, one share in `shares` is in the ledger.","type":"object","additionalProperties":false,"required":["names","shares","found","added"],"properties":{"names":{"type":"string","pattern":"^[0-9a-f]{32}$","description":"Digest of all names that were listed."},"shares":{"type":"integer","minimum":1,"maximum":1024},"found":{"type":"integer","minimum":0,"maximum":9007199254740991},"added":{"type":"integer","minimum":0,"maximum":9007199254740991}}}},"properties":{"schema":{"type":"string","enum":["flockstep-frame-v1","flockstep-frame-v2","flockstep-frame-v3","flockstep-frame-v4","flockstep-frame-v5"],"description":"Version 1 says nothing of shards but their positions; version 2 nothing of what all masters say together; version 3 nothing of listings of the inputs. Version 4 says nothing of selections."},"epoch":{"type":"string","pattern":"^([0-9a-f]{64})?$","description":"Empty until a view is known."},"view":{"type":"integer","minimum":0,"maximum":9007199254740991,"description":"0 until a view is known."},"run":{"type":"string","pattern":"^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$"},"rank":{"anyOf":[{"type":"null"},{"type":"integer","minimum":0,"maximum":65535}]},"incarnation":{"type":"string","pattern":"^[0-9a-f]{32}$"},"sequence":{"type":"integer","minimum":1,"maximum":9007199254740991,"description":"Grows with every write of this register."},"heartbeat":{"type":"integer","minimum":0,"maximum":9007199254740991,"description":"Grows while the master's event loop runs."},"lifecycle":{"type":"string","enum":["joining","qualifying","running","suspended","draining","leaving","stopping","left","failed"]},"contribution":{"anyOf":[{"type":"null"},{"description":"This master's word in the exchange under way.","type":"object","additionalProperties":false,"required":["token","phase","payload","ahead"],"properties":{"token":{"type":"string","pattern":"^[0-9a-f]{64}$"},"phase":{"type":"string","pattern":"^[a-z0-9-]{1,64}$"},"payload":{"type":"object","$comment":"opaque","description":"Validated a second time against the schema of its phase."},"ahead":{"type":"array","maxItems":32,"description":"Words for the phases that follow: those in which this master has nothing to do, and those that it has said since.","items":{"type":"object","additionalProperties":false,"required":["phase","payload"],"properties":{"phase":{"type":"string","pattern":"^[a-z0-9-]{1,64}$"},"payload":{"type":"object","$comment":"opaque","description":"Validated a second time against the schema of its phase."}}}}}}]},"decision":{"anyOf":[{"type":"null"},{"description":"Root's last decision.","type":"object","additionalProperties":false,"required":["token","phase","ok","error","records","recordsDigest","earlier"],"properties":{"token":{"type":"string","pattern":"^[0-9a-f]{64}$"},"phase":{"type":"string","pattern":"^[a-z0-9-]{1,64}$"},"ok":{"type":"boolean"},"error":{"type":"string","pattern":"^[^\\u0000]{0,512}$"},"records":{"type":"array","maxItems":4096,"items":{"type":"object","$comment":"opaque","description":"Validated a second time against the schema of its phase."},"description":"Payloads in rank order; empty when not ok or when they stand in a payload file."},"recordsDigest":{"type":"string","pattern":"^([0-9a-f]{64})?$","description":"Digest of the payload file that holds the records, or empty."},"earlier":{"type":"array","maxItems":32,"description":"Decisions before this one that some master may not have taken yet, in order; all are ok.","items":{"type":"object","additionalProperties":false,"required":["phase","records","recordsDigest"],"properties":{"phase":{"type":"string","pattern":"^[a-z0-9-]{1,64}$"},"records":{"type":"array","maxItems":4096,"items":{"type":"object","$comment":"opaque","description":"Validated a second time against the schema of its phase."},"description":"Payloads in rank order; empty when not ok or when they stand in a payload file."},"recordsDigest":{"type":"string","pattern":"^([0-9a-f]{64})?$","description":"Digest of the payload file that holds the records, or empty."}}}}}}]},"work":{"anyOf":[{"type":"null"},{"description":"Doorbells of the ledger and counters.","type":"object","additionalProperties":false,"required":["idle","positions","active","unbegun","published","failed","attempts","imported"],"properties":{"idle":{"type":"boolean"},"positions":{"type":"array","maxItems":256,"items":{"type":"integer","minimum":0,"maximum":9007199254740991},"description":"Per shard: the highest transaction that this master knows to exist."},"active":{"type":"integer","minimum":0,"maximum":9007199254740991},"unbegun":{"type":"integer","minimum":0,"maximum":9007199254740991,"description":"Leases of this master whose command has not started."},"published":{"type":"integer","minimum":0,"maximum":9007199254740991},"failed":{"type":"integer","minimum":0,"maximum":9007199254740991},"attempts":{"type":"integer","minimum":0,"maximum":9007199254740991},"imported":{"type":"boolean","description":"This master's share of the inputs is in the ledger."},"sources":{"type":"string","pattern":"^[0-9a-f]{32}$","description":"Digest of where this master's inputs come from."},"listing":{"$ref":"#/$defs/listing"},"hungry":{"type":"integer","minimum":0,"maximum":9007199254740991,"description":"Workers for which this master knows of no item."},"taken":{"type":"integer","minimum":0,"maximum":9007199254740991,"description":"Leases that this master has taken so far."},"failing":{"type":"boolean","description":"The commands of this master all fail, and at once."},"shown":{"description":"For people who look on. Left out where the register has no room for it.","type":"object","additionalProperties":false,"required":["workers","busy","held","failures"],"properties":{"workers":{"type":"integer","minimum":0,"maximum":65536},"busy":{"type":"integer","minimum":0,"maximum":65536,"description":"Workers that run a command."},"held":{"type":"integer","minimum":0,"maximum":9007199254740991,"description":"Leases of this master."},"slowest":{"description":"The item that has been running for the longest time.","type":"object","additionalProperties":false,"required":["item","name","ranMs"],"properties":{"item":{"type":"string","pattern":"^[0-9a-f]{12}$"},"name":{"type":"string","pattern":"^[^\\u0000]{0,64}$"},"ranMs":{"type":"integer","minimum":0,"maximum":9007199254740991}}},"failures":{"type":"array","maxItems":2,"description":"The newest ones, the newest last.","items":{"type":"object","additionalProperties":false,"required":["number","item","name","reason","said"],"properties":{"number":{"type":"integer","minimum":1,"maximum":9007199254740991,"description":"Among the failures of this master."},"item":{"type":"string","pattern":"^[0-9a-f]{12}$"},"name":{"type":"string","pattern":"^[^\\u0000]{0,64}$"},"reason":{"type":"string","pattern":"^[^\\u0000]{0,64}$"},"said":{"type":"string","pattern":"^[^\\u0000]{0,128}$","description":"Last line that the command wrote."}}}}}},"home":{"description":"Items of the shards that this master vouches for, once it has read them in this view.","type":"object","additionalProperties":false,"required":["items","pending","leased","committing","done","failed","pendingIn","failedIn"],"properties":{"items":{"type":"integer","minimum":0,"maximum":9007199254740991},"pending":{"type":"integer","minimum":0,"maximum":9007199254740991},"leased":{"type":"integer","minimum":0,"maximum":9007199254740991},"committing":{"type":"integer","minimum":0,"maximum":9007199254740991},"done":{"type":"integer","minimum":0,"maximum":9007199254740991},"failed":{"type":"integer","minimum":0,"maximum":9007199254740991},"pendingIn":{"type":"array","maxItems":256,"items":{"type":"integer","minimum":0,"maximum":255},"description":"Shards with pending items."},"failedIn":{"type":"array","maxItems":256,"items":{"type":"integer","minimum":0,"maximum":255},"description":"Shards with failed items."},"setAside":{"type":"integer","minimum":1,"maximum":9007199254740991,"description":"Open or failed items outside the selection. The other counts leave them out."},"earlier":{"type":"integer","minimum":1,"maximum":9007199254740991,"description":"Items among the done and committing ones that are outside the selection."},"failedBefore":{"type":"integer","minimum":1,"maximum":9007199254740991,"description":"Failed items that an earlier run left and that the selection has named again."}}},"totals":{"description":"Root's alone: items of the whole job, as all masters say.","type":"object","additionalProperties":false,"required":["items","pending","leased","committing","done","failed"],"properties":{"items":{"type":"integer","minimum":0,"maximum":9007199254740991},"pending":{"type":"integer","minimum":0,"maximum":9007199254740991},"leased":{"type":"integer","minimum":0,"maximum":9007199254740991},"committing":{"type":"integer","minimum":0,"maximum":9007199254740991},"done":{"type":"integer","minimum":0,"maximum":9007199254740991},"failed":{"type":"integer","minimum":0,"maximum":9007199254740991},"setAside":{"type":"integer","minimum":1,"maximum":9007199254740991,"description":"Open or failed items outside the selection. The other counts leave them out."},"earlier":{"type":"integer","minimum":1,"maximum":9007199254740991,"description":"Items among the done and committing ones that are outside the selection."},"failedBefore":{"type":"integer","minimum":1,"maximum":9007199254740991,"description":"Failed items that an earlier run left and that the selection has named again."}}},"all":{"description":"Root's alone: what the members say together, for those who read no register but root's.","type":"object","additionalProperties":false,"required":["imported","hungry","taken","pendingIn","failedIn","failing","calling","mailed"],"properties":{"imported":{"type":"boolean","description":"The shares of all members are in the ledger."},"listing":{"$ref":"#/$defs/listing"},"hungry":{"type":"integer","minimum":0,"maximum":9007199254740991},"taken":{"type":"integer","minimum":0,"maximum":9007199254740991,"description":"Leases that were taken by members whose commands do not all fail."},"pendingIn":{"type":"array","maxItems":256,"items":{"type":"integer","minimum":0,"maximum":255},"description":"Shards with pending items."},"failedIn":{"type":"array","maxItems":256,"items":{"type":"integer","minimum":0,"maximum":255},"description":"Shards with failed items."},"failing":{"type":"array","maxItems":64,"items":{"type":"integer","minimum":0,"maximum":65535},"description":"Ranks of members whose commands all fail, the lowest ones."},"calling":{"type":"array","maxItems":64,"items":{"type":"integer","minimum":0,"maximum":65535},"description":"Ranks of members that ring for others, the lowest ones: their registers are read by all."},"mailed":{"type":"boolean","description":"Somebody has put calls into files: each member lists its mailbox."}}}}}]},"probe":{"anyOf":[{"type":"null"},{"description":"Root's quiescence probe.","type":"object","additionalProperties":false,"required":["token","verdict"],"properties":{"token":{"type":"string","pattern":"^[0-9a-f]{64}$"},"verdict":{"type":"string","enum":["prepare","commit","abort"]}}}]},"vote":{"anyOf":[{"type":"null"},{"description":"Answer to the probe; `ledger` is the digest of the positions voted on.","type":"object","additionalProperties":false,"required":["token","idle","ledger","committed"],"properties":{"token":{"type":"string","pattern":"^[0-9a-f]{64}$"},"idle":{"type":"boolean"},"ledger":{"type":"string","pattern":"^[0-9a-f]{64}$"},"committed":{"type":"boolean"}}}]},"renewal":{"anyOf":[{"type":"null"},{"type":"object","$comment":"opaque","description":"Judged as a renewal request; a wrong one is quarantined and counted."}],"description":"Root's last request to renew the proof."},"stop":{"anyOf":[{"type":"null"},{"description":"This master was asked to stop.","type":"object","additionalProperties":false,"required":["kind"],"properties":{"kind":{"type":"string","enum":["drain","now"]}}}]},"failure":{"anyOf":[{"type":"null"},{"description":"This master has failed; the others stop with the same cause.","type":"object","additionalProperties":false,"required":["failedGeneration","code","text"],"properties":{"failedGeneration":{"type":"string","pattern":"^(0|[1-9][0-9]{0,18})$","description":"Generation whose renewal failed, or \"0\" when none did: whoever had no part in it counts it too."},"code":{"type":"string","pattern":"^E_[A-Z_]{1,40}$"},"text":{"type":"string","pattern":"^[^\\u0000]{0,512}$"}}}]},"carrier":{"description":"How this register travels, and how this master sees the registers of others.","type":"object","additionalProperties":false,"required":["uses","sees"],"properties":{"uses":{"type":"string","enum":["in-place","both","fresh-name"],"description":"Where frames after this one stand."},"sees":{"type":"string","enum":["unknown","either","in-place","fresh-name"],"description":"Which way shows this master what others write without delay."}}},"calls":{"$comment":"opaque","description":"Null, or the doorbells of calls and replies. Judged bell by bell; wrong ones are counted and ring nobody."},"digest":{"type":"string","pattern":"^[0-9a-f]{64}$"}}};
 const schema32 = {"description":"Of a listing of the inputs, one share in `shares` is in the ledger.","type":"object","additionalProperties":false,"required":["names","shares","found","added"],"properties":{"names":{"type":"string","pattern":"^[0-9a-f]{32}$","description":"Digest of all names that were listed."},"shares":{"type":"integer","minimum":1,"maximum":1024},"found":{"type":"integer","minimum":0,"maximum":9007199254740991},"added":{"type":"integer","minimum":0,"maximum":9007199254740991}}};
 const func0 = Object.prototype.hasOwnProperty;
 const pattern4 = new RegExp("^([0-9a-f]{64})?$", "u");
@@ -327,7 +351,7 @@ const pattern28 = new RegExp("^(0|[1-9][0-9]{0,18})$", "u");
 const pattern29 = new RegExp("^E_[A-Z_]{1,40}$", "u");
 
 function validate20(data, {instancePath="", parentData, parentDataProperty, rootData=data, dynamicAnchors={}}={}){
-/*# sourceURL="flockstep-frame-v4" */;
+/*# sourceURL="flockstep-frame-v5" */;
 let vErrors = null;
 let errors = 0;
 const evaluated0 = validate20.evaluated;
@@ -361,7 +385,7 @@ if(typeof data0 !== "string"){
 validate20.errors = [{instancePath:instancePath+"/schema",schemaPath:"#/properties/schema/type",keyword:"type",params:{type: "string"},message:"must be string"}];
 return false;
 }
-if(!((((data0 === "flockstep-frame-v1") || (data0 === "flockstep-frame-v2")) || (data0 === "flockstep-frame-v3")) || (data0 === "flockstep-frame-v4"))){
+if(!(((((data0 === "flockstep-frame-v1") || (data0 === "flockstep-frame-v2")) || (data0 === "flockstep-frame-v3")) || (data0 === "flockstep-frame-v4")) || (data0 === "flockstep-frame-v5"))){
 validate20.errors = [{instancePath:instancePath+"/schema",schemaPath:"#/properties/schema/enum",keyword:"enum",params:{allowedValues: schema31.properties.schema.enum},message:"must be equal to one of the allowed values"}];
 return false;
 }
@@ -2846,7 +2870,7 @@ errors++;
 else {
 const _errs164 = errors;
 for(const key10 of Object.keys(data65)){
-if(!((((((((key10 === "items") || (key10 === "pending")) || (key10 === "leased")) || (key10 === "committing")) || (key10 === "done")) || (key10 === "failed")) || (key10 === "pendingIn")) || (key10 === "failedIn"))){
+if(!(func0.call(schema31.properties.work.anyOf[1].properties.home.properties, key10))){
 const err139 = {instancePath:instancePath+"/work/home",schemaPath:"#/properties/work/anyOf/1/properties/home/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key10},message:"must NOT have additional properties"};
 if(vErrors === null){
 vErrors = [err139];
@@ -3290,18 +3314,12 @@ var valid21 = _errs181 === errors;
 else {
 var valid21 = true;
 }
-}
-}
-}
-}
-}
-}
-}
-}
-}
-}
-else {
-const err168 = {instancePath:instancePath+"/work/home",schemaPath:"#/properties/work/anyOf/1/properties/home/type",keyword:"type",params:{type: "object"},message:"must be object"};
+if(valid21){
+if(data65.setAside !== undefined && func0.call(data65, "setAside")){
+let data76 = data65.setAside;
+const _errs185 = errors;
+if(!(((typeof data76 == "number") && (!(data76 % 1) && !isNaN(data76))) && (isFinite(data76)))){
+const err168 = {instancePath:instancePath+"/work/home/setAside",schemaPath:"#/properties/work/anyOf/1/properties/home/properties/setAside/type",keyword:"type",params:{type: "integer"},message:"must be integer"};
 if(vErrors === null){
 vErrors = [err168];
 }
@@ -3310,21 +3328,10 @@ vErrors.push(err168);
 }
 errors++;
 }
-}
-var valid13 = _errs162 === errors;
-}
-else {
-var valid13 = true;
-}
-if(valid13){
-if(data31.totals !== undefined && func0.call(data31, "totals")){
-let data76 = data31.totals;
-const _errs185 = errors;
 if(errors === _errs185){
-if(data76 && typeof data76 == "object" && !Array.isArray(data76)){
-let missing11;
-if((((((((data76.items === undefined) || (!(func0.call(data76, "items")))) && (missing11 = "items")) || (((data76.pending === undefined) || (!(func0.call(data76, "pending")))) && (missing11 = "pending"))) || (((data76.leased === undefined) || (!(func0.call(data76, "leased")))) && (missing11 = "leased"))) || (((data76.committing === undefined) || (!(func0.call(data76, "committing")))) && (missing11 = "committing"))) || (((data76.done === undefined) || (!(func0.call(data76, "done")))) && (missing11 = "done"))) || (((data76.failed === undefined) || (!(func0.call(data76, "failed")))) && (missing11 = "failed"))){
-const err169 = {instancePath:instancePath+"/work/totals",schemaPath:"#/properties/work/anyOf/1/properties/totals/required",keyword:"required",params:{missingProperty: missing11},message:"must have required property '"+missing11+"'"};
+if((typeof data76 == "number") && (isFinite(data76))){
+if(data76 > 9007199254740991 || isNaN(data76)){
+const err169 = {instancePath:instancePath+"/work/home/setAside",schemaPath:"#/properties/work/anyOf/1/properties/home/properties/setAside/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"};
 if(vErrors === null){
 vErrors = [err169];
 }
@@ -3334,10 +3341,8 @@ vErrors.push(err169);
 errors++;
 }
 else {
-const _errs187 = errors;
-for(const key11 of Object.keys(data76)){
-if(!((((((key11 === "items") || (key11 === "pending")) || (key11 === "leased")) || (key11 === "committing")) || (key11 === "done")) || (key11 === "failed"))){
-const err170 = {instancePath:instancePath+"/work/totals",schemaPath:"#/properties/work/anyOf/1/properties/totals/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key11},message:"must NOT have additional properties"};
+if(data76 < 1 || isNaN(data76)){
+const err170 = {instancePath:instancePath+"/work/home/setAside",schemaPath:"#/properties/work/anyOf/1/properties/home/properties/setAside/minimum",keyword:"minimum",params:{comparison: ">=", limit: 1},message:"must be >= 1"};
 if(vErrors === null){
 vErrors = [err170];
 }
@@ -3345,15 +3350,21 @@ else {
 vErrors.push(err170);
 }
 errors++;
-break;
 }
 }
-if(_errs187 === errors){
-if(data76.items !== undefined && func0.call(data76, "items")){
-let data77 = data76.items;
-const _errs188 = errors;
+}
+}
+var valid21 = _errs185 === errors;
+}
+else {
+var valid21 = true;
+}
+if(valid21){
+if(data65.earlier !== undefined && func0.call(data65, "earlier")){
+let data77 = data65.earlier;
+const _errs187 = errors;
 if(!(((typeof data77 == "number") && (!(data77 % 1) && !isNaN(data77))) && (isFinite(data77)))){
-const err171 = {instancePath:instancePath+"/work/totals/items",schemaPath:"#/properties/work/anyOf/1/properties/totals/properties/items/type",keyword:"type",params:{type: "integer"},message:"must be integer"};
+const err171 = {instancePath:instancePath+"/work/home/earlier",schemaPath:"#/properties/work/anyOf/1/properties/home/properties/earlier/type",keyword:"type",params:{type: "integer"},message:"must be integer"};
 if(vErrors === null){
 vErrors = [err171];
 }
@@ -3362,10 +3373,10 @@ vErrors.push(err171);
 }
 errors++;
 }
-if(errors === _errs188){
+if(errors === _errs187){
 if((typeof data77 == "number") && (isFinite(data77))){
 if(data77 > 9007199254740991 || isNaN(data77)){
-const err172 = {instancePath:instancePath+"/work/totals/items",schemaPath:"#/properties/work/anyOf/1/properties/totals/properties/items/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"};
+const err172 = {instancePath:instancePath+"/work/home/earlier",schemaPath:"#/properties/work/anyOf/1/properties/home/properties/earlier/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"};
 if(vErrors === null){
 vErrors = [err172];
 }
@@ -3375,8 +3386,8 @@ vErrors.push(err172);
 errors++;
 }
 else {
-if(data77 < 0 || isNaN(data77)){
-const err173 = {instancePath:instancePath+"/work/totals/items",schemaPath:"#/properties/work/anyOf/1/properties/totals/properties/items/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"};
+if(data77 < 1 || isNaN(data77)){
+const err173 = {instancePath:instancePath+"/work/home/earlier",schemaPath:"#/properties/work/anyOf/1/properties/home/properties/earlier/minimum",keyword:"minimum",params:{comparison: ">=", limit: 1},message:"must be >= 1"};
 if(vErrors === null){
 vErrors = [err173];
 }
@@ -3388,17 +3399,17 @@ errors++;
 }
 }
 }
-var valid24 = _errs188 === errors;
+var valid21 = _errs187 === errors;
 }
 else {
-var valid24 = true;
+var valid21 = true;
 }
-if(valid24){
-if(data76.pending !== undefined && func0.call(data76, "pending")){
-let data78 = data76.pending;
-const _errs190 = errors;
+if(valid21){
+if(data65.failedBefore !== undefined && func0.call(data65, "failedBefore")){
+let data78 = data65.failedBefore;
+const _errs189 = errors;
 if(!(((typeof data78 == "number") && (!(data78 % 1) && !isNaN(data78))) && (isFinite(data78)))){
-const err174 = {instancePath:instancePath+"/work/totals/pending",schemaPath:"#/properties/work/anyOf/1/properties/totals/properties/pending/type",keyword:"type",params:{type: "integer"},message:"must be integer"};
+const err174 = {instancePath:instancePath+"/work/home/failedBefore",schemaPath:"#/properties/work/anyOf/1/properties/home/properties/failedBefore/type",keyword:"type",params:{type: "integer"},message:"must be integer"};
 if(vErrors === null){
 vErrors = [err174];
 }
@@ -3407,10 +3418,10 @@ vErrors.push(err174);
 }
 errors++;
 }
-if(errors === _errs190){
+if(errors === _errs189){
 if((typeof data78 == "number") && (isFinite(data78))){
 if(data78 > 9007199254740991 || isNaN(data78)){
-const err175 = {instancePath:instancePath+"/work/totals/pending",schemaPath:"#/properties/work/anyOf/1/properties/totals/properties/pending/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"};
+const err175 = {instancePath:instancePath+"/work/home/failedBefore",schemaPath:"#/properties/work/anyOf/1/properties/home/properties/failedBefore/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"};
 if(vErrors === null){
 vErrors = [err175];
 }
@@ -3420,8 +3431,8 @@ vErrors.push(err175);
 errors++;
 }
 else {
-if(data78 < 0 || isNaN(data78)){
-const err176 = {instancePath:instancePath+"/work/totals/pending",schemaPath:"#/properties/work/anyOf/1/properties/totals/properties/pending/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"};
+if(data78 < 1 || isNaN(data78)){
+const err176 = {instancePath:instancePath+"/work/home/failedBefore",schemaPath:"#/properties/work/anyOf/1/properties/home/properties/failedBefore/minimum",keyword:"minimum",params:{comparison: ">=", limit: 1},message:"must be >= 1"};
 if(vErrors === null){
 vErrors = [err176];
 }
@@ -3433,17 +3444,26 @@ errors++;
 }
 }
 }
-var valid24 = _errs190 === errors;
+var valid21 = _errs189 === errors;
 }
 else {
-var valid24 = true;
+var valid21 = true;
 }
-if(valid24){
-if(data76.leased !== undefined && func0.call(data76, "leased")){
-let data79 = data76.leased;
-const _errs192 = errors;
-if(!(((typeof data79 == "number") && (!(data79 % 1) && !isNaN(data79))) && (isFinite(data79)))){
-const err177 = {instancePath:instancePath+"/work/totals/leased",schemaPath:"#/properties/work/anyOf/1/properties/totals/properties/leased/type",keyword:"type",params:{type: "integer"},message:"must be integer"};
+}
+}
+}
+}
+}
+}
+}
+}
+}
+}
+}
+}
+}
+else {
+const err177 = {instancePath:instancePath+"/work/home",schemaPath:"#/properties/work/anyOf/1/properties/home/type",keyword:"type",params:{type: "object"},message:"must be object"};
 if(vErrors === null){
 vErrors = [err177];
 }
@@ -3452,10 +3472,21 @@ vErrors.push(err177);
 }
 errors++;
 }
-if(errors === _errs192){
-if((typeof data79 == "number") && (isFinite(data79))){
-if(data79 > 9007199254740991 || isNaN(data79)){
-const err178 = {instancePath:instancePath+"/work/totals/leased",schemaPath:"#/properties/work/anyOf/1/properties/totals/properties/leased/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"};
+}
+var valid13 = _errs162 === errors;
+}
+else {
+var valid13 = true;
+}
+if(valid13){
+if(data31.totals !== undefined && func0.call(data31, "totals")){
+let data79 = data31.totals;
+const _errs191 = errors;
+if(errors === _errs191){
+if(data79 && typeof data79 == "object" && !Array.isArray(data79)){
+let missing11;
+if((((((((data79.items === undefined) || (!(func0.call(data79, "items")))) && (missing11 = "items")) || (((data79.pending === undefined) || (!(func0.call(data79, "pending")))) && (missing11 = "pending"))) || (((data79.leased === undefined) || (!(func0.call(data79, "leased")))) && (missing11 = "leased"))) || (((data79.committing === undefined) || (!(func0.call(data79, "committing")))) && (missing11 = "committing"))) || (((data79.done === undefined) || (!(func0.call(data79, "done")))) && (missing11 = "done"))) || (((data79.failed === undefined) || (!(func0.call(data79, "failed")))) && (missing11 = "failed"))){
+const err178 = {instancePath:instancePath+"/work/totals",schemaPath:"#/properties/work/anyOf/1/properties/totals/required",keyword:"required",params:{missingProperty: missing11},message:"must have required property '"+missing11+"'"};
 if(vErrors === null){
 vErrors = [err178];
 }
@@ -3465,8 +3496,10 @@ vErrors.push(err178);
 errors++;
 }
 else {
-if(data79 < 0 || isNaN(data79)){
-const err179 = {instancePath:instancePath+"/work/totals/leased",schemaPath:"#/properties/work/anyOf/1/properties/totals/properties/leased/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"};
+const _errs193 = errors;
+for(const key11 of Object.keys(data79)){
+if(!(func0.call(schema31.properties.work.anyOf[1].properties.totals.properties, key11))){
+const err179 = {instancePath:instancePath+"/work/totals",schemaPath:"#/properties/work/anyOf/1/properties/totals/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key11},message:"must NOT have additional properties"};
 if(vErrors === null){
 vErrors = [err179];
 }
@@ -3474,21 +3507,15 @@ else {
 vErrors.push(err179);
 }
 errors++;
+break;
 }
 }
-}
-}
-var valid24 = _errs192 === errors;
-}
-else {
-var valid24 = true;
-}
-if(valid24){
-if(data76.committing !== undefined && func0.call(data76, "committing")){
-let data80 = data76.committing;
+if(_errs193 === errors){
+if(data79.items !== undefined && func0.call(data79, "items")){
+let data80 = data79.items;
 const _errs194 = errors;
 if(!(((typeof data80 == "number") && (!(data80 % 1) && !isNaN(data80))) && (isFinite(data80)))){
-const err180 = {instancePath:instancePath+"/work/totals/committing",schemaPath:"#/properties/work/anyOf/1/properties/totals/properties/committing/type",keyword:"type",params:{type: "integer"},message:"must be integer"};
+const err180 = {instancePath:instancePath+"/work/totals/items",schemaPath:"#/properties/work/anyOf/1/properties/totals/properties/items/type",keyword:"type",params:{type: "integer"},message:"must be integer"};
 if(vErrors === null){
 vErrors = [err180];
 }
@@ -3500,7 +3527,7 @@ errors++;
 if(errors === _errs194){
 if((typeof data80 == "number") && (isFinite(data80))){
 if(data80 > 9007199254740991 || isNaN(data80)){
-const err181 = {instancePath:instancePath+"/work/totals/committing",schemaPath:"#/properties/work/anyOf/1/properties/totals/properties/committing/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"};
+const err181 = {instancePath:instancePath+"/work/totals/items",schemaPath:"#/properties/work/anyOf/1/properties/totals/properties/items/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"};
 if(vErrors === null){
 vErrors = [err181];
 }
@@ -3511,7 +3538,7 @@ errors++;
 }
 else {
 if(data80 < 0 || isNaN(data80)){
-const err182 = {instancePath:instancePath+"/work/totals/committing",schemaPath:"#/properties/work/anyOf/1/properties/totals/properties/committing/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"};
+const err182 = {instancePath:instancePath+"/work/totals/items",schemaPath:"#/properties/work/anyOf/1/properties/totals/properties/items/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"};
 if(vErrors === null){
 vErrors = [err182];
 }
@@ -3529,11 +3556,11 @@ else {
 var valid24 = true;
 }
 if(valid24){
-if(data76.done !== undefined && func0.call(data76, "done")){
-let data81 = data76.done;
+if(data79.pending !== undefined && func0.call(data79, "pending")){
+let data81 = data79.pending;
 const _errs196 = errors;
 if(!(((typeof data81 == "number") && (!(data81 % 1) && !isNaN(data81))) && (isFinite(data81)))){
-const err183 = {instancePath:instancePath+"/work/totals/done",schemaPath:"#/properties/work/anyOf/1/properties/totals/properties/done/type",keyword:"type",params:{type: "integer"},message:"must be integer"};
+const err183 = {instancePath:instancePath+"/work/totals/pending",schemaPath:"#/properties/work/anyOf/1/properties/totals/properties/pending/type",keyword:"type",params:{type: "integer"},message:"must be integer"};
 if(vErrors === null){
 vErrors = [err183];
 }
@@ -3545,7 +3572,7 @@ errors++;
 if(errors === _errs196){
 if((typeof data81 == "number") && (isFinite(data81))){
 if(data81 > 9007199254740991 || isNaN(data81)){
-const err184 = {instancePath:instancePath+"/work/totals/done",schemaPath:"#/properties/work/anyOf/1/properties/totals/properties/done/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"};
+const err184 = {instancePath:instancePath+"/work/totals/pending",schemaPath:"#/properties/work/anyOf/1/properties/totals/properties/pending/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"};
 if(vErrors === null){
 vErrors = [err184];
 }
@@ -3556,7 +3583,7 @@ errors++;
 }
 else {
 if(data81 < 0 || isNaN(data81)){
-const err185 = {instancePath:instancePath+"/work/totals/done",schemaPath:"#/properties/work/anyOf/1/properties/totals/properties/done/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"};
+const err185 = {instancePath:instancePath+"/work/totals/pending",schemaPath:"#/properties/work/anyOf/1/properties/totals/properties/pending/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"};
 if(vErrors === null){
 vErrors = [err185];
 }
@@ -3574,11 +3601,11 @@ else {
 var valid24 = true;
 }
 if(valid24){
-if(data76.failed !== undefined && func0.call(data76, "failed")){
-let data82 = data76.failed;
+if(data79.leased !== undefined && func0.call(data79, "leased")){
+let data82 = data79.leased;
 const _errs198 = errors;
 if(!(((typeof data82 == "number") && (!(data82 % 1) && !isNaN(data82))) && (isFinite(data82)))){
-const err186 = {instancePath:instancePath+"/work/totals/failed",schemaPath:"#/properties/work/anyOf/1/properties/totals/properties/failed/type",keyword:"type",params:{type: "integer"},message:"must be integer"};
+const err186 = {instancePath:instancePath+"/work/totals/leased",schemaPath:"#/properties/work/anyOf/1/properties/totals/properties/leased/type",keyword:"type",params:{type: "integer"},message:"must be integer"};
 if(vErrors === null){
 vErrors = [err186];
 }
@@ -3590,7 +3617,7 @@ errors++;
 if(errors === _errs198){
 if((typeof data82 == "number") && (isFinite(data82))){
 if(data82 > 9007199254740991 || isNaN(data82)){
-const err187 = {instancePath:instancePath+"/work/totals/failed",schemaPath:"#/properties/work/anyOf/1/properties/totals/properties/failed/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"};
+const err187 = {instancePath:instancePath+"/work/totals/leased",schemaPath:"#/properties/work/anyOf/1/properties/totals/properties/leased/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"};
 if(vErrors === null){
 vErrors = [err187];
 }
@@ -3601,7 +3628,7 @@ errors++;
 }
 else {
 if(data82 < 0 || isNaN(data82)){
-const err188 = {instancePath:instancePath+"/work/totals/failed",schemaPath:"#/properties/work/anyOf/1/properties/totals/properties/failed/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"};
+const err188 = {instancePath:instancePath+"/work/totals/leased",schemaPath:"#/properties/work/anyOf/1/properties/totals/properties/leased/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"};
 if(vErrors === null){
 vErrors = [err188];
 }
@@ -3618,16 +3645,12 @@ var valid24 = _errs198 === errors;
 else {
 var valid24 = true;
 }
-}
-}
-}
-}
-}
-}
-}
-}
-else {
-const err189 = {instancePath:instancePath+"/work/totals",schemaPath:"#/properties/work/anyOf/1/properties/totals/type",keyword:"type",params:{type: "object"},message:"must be object"};
+if(valid24){
+if(data79.committing !== undefined && func0.call(data79, "committing")){
+let data83 = data79.committing;
+const _errs200 = errors;
+if(!(((typeof data83 == "number") && (!(data83 % 1) && !isNaN(data83))) && (isFinite(data83)))){
+const err189 = {instancePath:instancePath+"/work/totals/committing",schemaPath:"#/properties/work/anyOf/1/properties/totals/properties/committing/type",keyword:"type",params:{type: "integer"},message:"must be integer"};
 if(vErrors === null){
 vErrors = [err189];
 }
@@ -3636,21 +3659,10 @@ vErrors.push(err189);
 }
 errors++;
 }
-}
-var valid13 = _errs185 === errors;
-}
-else {
-var valid13 = true;
-}
-if(valid13){
-if(data31.all !== undefined && func0.call(data31, "all")){
-let data83 = data31.all;
-const _errs200 = errors;
 if(errors === _errs200){
-if(data83 && typeof data83 == "object" && !Array.isArray(data83)){
-let missing12;
-if((((((((((data83.imported === undefined) || (!(func0.call(data83, "imported")))) && (missing12 = "imported")) || (((data83.hungry === undefined) || (!(func0.call(data83, "hungry")))) && (missing12 = "hungry"))) || (((data83.taken === undefined) || (!(func0.call(data83, "taken")))) && (missing12 = "taken"))) || (((data83.pendingIn === undefined) || (!(func0.call(data83, "pendingIn")))) && (missing12 = "pendingIn"))) || (((data83.failedIn === undefined) || (!(func0.call(data83, "failedIn")))) && (missing12 = "failedIn"))) || (((data83.failing === undefined) || (!(func0.call(data83, "failing")))) && (missing12 = "failing"))) || (((data83.calling === undefined) || (!(func0.call(data83, "calling")))) && (missing12 = "calling"))) || (((data83.mailed === undefined) || (!(func0.call(data83, "mailed")))) && (missing12 = "mailed"))){
-const err190 = {instancePath:instancePath+"/work/all",schemaPath:"#/properties/work/anyOf/1/properties/all/required",keyword:"required",params:{missingProperty: missing12},message:"must have required property '"+missing12+"'"};
+if((typeof data83 == "number") && (isFinite(data83))){
+if(data83 > 9007199254740991 || isNaN(data83)){
+const err190 = {instancePath:instancePath+"/work/totals/committing",schemaPath:"#/properties/work/anyOf/1/properties/totals/properties/committing/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"};
 if(vErrors === null){
 vErrors = [err190];
 }
@@ -3660,10 +3672,8 @@ vErrors.push(err190);
 errors++;
 }
 else {
-const _errs202 = errors;
-for(const key12 of Object.keys(data83)){
-if(!(func0.call(schema31.properties.work.anyOf[1].properties.all.properties, key12))){
-const err191 = {instancePath:instancePath+"/work/all",schemaPath:"#/properties/work/anyOf/1/properties/all/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key12},message:"must NOT have additional properties"};
+if(data83 < 0 || isNaN(data83)){
+const err191 = {instancePath:instancePath+"/work/totals/committing",schemaPath:"#/properties/work/anyOf/1/properties/totals/properties/committing/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"};
 if(vErrors === null){
 vErrors = [err191];
 }
@@ -3671,14 +3681,21 @@ else {
 vErrors.push(err191);
 }
 errors++;
-break;
 }
 }
-if(_errs202 === errors){
-if(data83.imported !== undefined && func0.call(data83, "imported")){
-const _errs203 = errors;
-if(typeof data83.imported !== "boolean"){
-const err192 = {instancePath:instancePath+"/work/all/imported",schemaPath:"#/properties/work/anyOf/1/properties/all/properties/imported/type",keyword:"type",params:{type: "boolean"},message:"must be boolean"};
+}
+}
+var valid24 = _errs200 === errors;
+}
+else {
+var valid24 = true;
+}
+if(valid24){
+if(data79.done !== undefined && func0.call(data79, "done")){
+let data84 = data79.done;
+const _errs202 = errors;
+if(!(((typeof data84 == "number") && (!(data84 % 1) && !isNaN(data84))) && (isFinite(data84)))){
+const err192 = {instancePath:instancePath+"/work/totals/done",schemaPath:"#/properties/work/anyOf/1/properties/totals/properties/done/type",keyword:"type",params:{type: "integer"},message:"must be integer"};
 if(vErrors === null){
 vErrors = [err192];
 }
@@ -3687,21 +3704,10 @@ vErrors.push(err192);
 }
 errors++;
 }
-var valid25 = _errs203 === errors;
-}
-else {
-var valid25 = true;
-}
-if(valid25){
-if(data83.listing !== undefined && func0.call(data83, "listing")){
-let data85 = data83.listing;
-const _errs205 = errors;
-const _errs206 = errors;
-if(errors === _errs206){
-if(data85 && typeof data85 == "object" && !Array.isArray(data85)){
-let missing13;
-if((((((data85.names === undefined) || (!(func0.call(data85, "names")))) && (missing13 = "names")) || (((data85.shares === undefined) || (!(func0.call(data85, "shares")))) && (missing13 = "shares"))) || (((data85.found === undefined) || (!(func0.call(data85, "found")))) && (missing13 = "found"))) || (((data85.added === undefined) || (!(func0.call(data85, "added")))) && (missing13 = "added"))){
-const err193 = {instancePath:instancePath+"/work/all/listing",schemaPath:"#/$defs/listing/required",keyword:"required",params:{missingProperty: missing13},message:"must have required property '"+missing13+"'"};
+if(errors === _errs202){
+if((typeof data84 == "number") && (isFinite(data84))){
+if(data84 > 9007199254740991 || isNaN(data84)){
+const err193 = {instancePath:instancePath+"/work/totals/done",schemaPath:"#/properties/work/anyOf/1/properties/totals/properties/done/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"};
 if(vErrors === null){
 vErrors = [err193];
 }
@@ -3711,10 +3717,8 @@ vErrors.push(err193);
 errors++;
 }
 else {
-const _errs208 = errors;
-for(const key13 of Object.keys(data85)){
-if(!((((key13 === "names") || (key13 === "shares")) || (key13 === "found")) || (key13 === "added"))){
-const err194 = {instancePath:instancePath+"/work/all/listing",schemaPath:"#/$defs/listing/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key13},message:"must NOT have additional properties"};
+if(data84 < 0 || isNaN(data84)){
+const err194 = {instancePath:instancePath+"/work/totals/done",schemaPath:"#/properties/work/anyOf/1/properties/totals/properties/done/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"};
 if(vErrors === null){
 vErrors = [err194];
 }
@@ -3722,17 +3726,21 @@ else {
 vErrors.push(err194);
 }
 errors++;
-break;
 }
 }
-if(_errs208 === errors){
-if(data85.names !== undefined && func0.call(data85, "names")){
-let data86 = data85.names;
-const _errs209 = errors;
-if(errors === _errs209){
-if(typeof data86 === "string"){
-if(!pattern6.test(data86)){
-const err195 = {instancePath:instancePath+"/work/all/listing/names",schemaPath:"#/$defs/listing/properties/names/pattern",keyword:"pattern",params:{pattern: "^[0-9a-f]{32}$"},message:"must match pattern \""+"^[0-9a-f]{32}$"+"\""};
+}
+}
+var valid24 = _errs202 === errors;
+}
+else {
+var valid24 = true;
+}
+if(valid24){
+if(data79.failed !== undefined && func0.call(data79, "failed")){
+let data85 = data79.failed;
+const _errs204 = errors;
+if(!(((typeof data85 == "number") && (!(data85 % 1) && !isNaN(data85))) && (isFinite(data85)))){
+const err195 = {instancePath:instancePath+"/work/totals/failed",schemaPath:"#/properties/work/anyOf/1/properties/totals/properties/failed/type",keyword:"type",params:{type: "integer"},message:"must be integer"};
 if(vErrors === null){
 vErrors = [err195];
 }
@@ -3741,9 +3749,10 @@ vErrors.push(err195);
 }
 errors++;
 }
-}
-else {
-const err196 = {instancePath:instancePath+"/work/all/listing/names",schemaPath:"#/$defs/listing/properties/names/type",keyword:"type",params:{type: "string"},message:"must be string"};
+if(errors === _errs204){
+if((typeof data85 == "number") && (isFinite(data85))){
+if(data85 > 9007199254740991 || isNaN(data85)){
+const err196 = {instancePath:instancePath+"/work/totals/failed",schemaPath:"#/properties/work/anyOf/1/properties/totals/properties/failed/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"};
 if(vErrors === null){
 vErrors = [err196];
 }
@@ -3752,18 +3761,9 @@ vErrors.push(err196);
 }
 errors++;
 }
-}
-var valid27 = _errs209 === errors;
-}
 else {
-var valid27 = true;
-}
-if(valid27){
-if(data85.shares !== undefined && func0.call(data85, "shares")){
-let data87 = data85.shares;
-const _errs211 = errors;
-if(!(((typeof data87 == "number") && (!(data87 % 1) && !isNaN(data87))) && (isFinite(data87)))){
-const err197 = {instancePath:instancePath+"/work/all/listing/shares",schemaPath:"#/$defs/listing/properties/shares/type",keyword:"type",params:{type: "integer"},message:"must be integer"};
+if(data85 < 0 || isNaN(data85)){
+const err197 = {instancePath:instancePath+"/work/totals/failed",schemaPath:"#/properties/work/anyOf/1/properties/totals/properties/failed/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"};
 if(vErrors === null){
 vErrors = [err197];
 }
@@ -3772,10 +3772,20 @@ vErrors.push(err197);
 }
 errors++;
 }
-if(errors === _errs211){
-if((typeof data87 == "number") && (isFinite(data87))){
-if(data87 > 1024 || isNaN(data87)){
-const err198 = {instancePath:instancePath+"/work/all/listing/shares",schemaPath:"#/$defs/listing/properties/shares/maximum",keyword:"maximum",params:{comparison: "<=", limit: 1024},message:"must be <= 1024"};
+}
+}
+}
+var valid24 = _errs204 === errors;
+}
+else {
+var valid24 = true;
+}
+if(valid24){
+if(data79.setAside !== undefined && func0.call(data79, "setAside")){
+let data86 = data79.setAside;
+const _errs206 = errors;
+if(!(((typeof data86 == "number") && (!(data86 % 1) && !isNaN(data86))) && (isFinite(data86)))){
+const err198 = {instancePath:instancePath+"/work/totals/setAside",schemaPath:"#/properties/work/anyOf/1/properties/totals/properties/setAside/type",keyword:"type",params:{type: "integer"},message:"must be integer"};
 if(vErrors === null){
 vErrors = [err198];
 }
@@ -3784,9 +3794,10 @@ vErrors.push(err198);
 }
 errors++;
 }
-else {
-if(data87 < 1 || isNaN(data87)){
-const err199 = {instancePath:instancePath+"/work/all/listing/shares",schemaPath:"#/$defs/listing/properties/shares/minimum",keyword:"minimum",params:{comparison: ">=", limit: 1},message:"must be >= 1"};
+if(errors === _errs206){
+if((typeof data86 == "number") && (isFinite(data86))){
+if(data86 > 9007199254740991 || isNaN(data86)){
+const err199 = {instancePath:instancePath+"/work/totals/setAside",schemaPath:"#/properties/work/anyOf/1/properties/totals/properties/setAside/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"};
 if(vErrors === null){
 vErrors = [err199];
 }
@@ -3795,20 +3806,9 @@ vErrors.push(err199);
 }
 errors++;
 }
-}
-}
-}
-var valid27 = _errs211 === errors;
-}
 else {
-var valid27 = true;
-}
-if(valid27){
-if(data85.found !== undefined && func0.call(data85, "found")){
-let data88 = data85.found;
-const _errs213 = errors;
-if(!(((typeof data88 == "number") && (!(data88 % 1) && !isNaN(data88))) && (isFinite(data88)))){
-const err200 = {instancePath:instancePath+"/work/all/listing/found",schemaPath:"#/$defs/listing/properties/found/type",keyword:"type",params:{type: "integer"},message:"must be integer"};
+if(data86 < 1 || isNaN(data86)){
+const err200 = {instancePath:instancePath+"/work/totals/setAside",schemaPath:"#/properties/work/anyOf/1/properties/totals/properties/setAside/minimum",keyword:"minimum",params:{comparison: ">=", limit: 1},message:"must be >= 1"};
 if(vErrors === null){
 vErrors = [err200];
 }
@@ -3817,10 +3817,20 @@ vErrors.push(err200);
 }
 errors++;
 }
-if(errors === _errs213){
-if((typeof data88 == "number") && (isFinite(data88))){
-if(data88 > 9007199254740991 || isNaN(data88)){
-const err201 = {instancePath:instancePath+"/work/all/listing/found",schemaPath:"#/$defs/listing/properties/found/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"};
+}
+}
+}
+var valid24 = _errs206 === errors;
+}
+else {
+var valid24 = true;
+}
+if(valid24){
+if(data79.earlier !== undefined && func0.call(data79, "earlier")){
+let data87 = data79.earlier;
+const _errs208 = errors;
+if(!(((typeof data87 == "number") && (!(data87 % 1) && !isNaN(data87))) && (isFinite(data87)))){
+const err201 = {instancePath:instancePath+"/work/totals/earlier",schemaPath:"#/properties/work/anyOf/1/properties/totals/properties/earlier/type",keyword:"type",params:{type: "integer"},message:"must be integer"};
 if(vErrors === null){
 vErrors = [err201];
 }
@@ -3829,9 +3839,10 @@ vErrors.push(err201);
 }
 errors++;
 }
-else {
-if(data88 < 0 || isNaN(data88)){
-const err202 = {instancePath:instancePath+"/work/all/listing/found",schemaPath:"#/$defs/listing/properties/found/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"};
+if(errors === _errs208){
+if((typeof data87 == "number") && (isFinite(data87))){
+if(data87 > 9007199254740991 || isNaN(data87)){
+const err202 = {instancePath:instancePath+"/work/totals/earlier",schemaPath:"#/properties/work/anyOf/1/properties/totals/properties/earlier/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"};
 if(vErrors === null){
 vErrors = [err202];
 }
@@ -3840,20 +3851,9 @@ vErrors.push(err202);
 }
 errors++;
 }
-}
-}
-}
-var valid27 = _errs213 === errors;
-}
 else {
-var valid27 = true;
-}
-if(valid27){
-if(data85.added !== undefined && func0.call(data85, "added")){
-let data89 = data85.added;
-const _errs215 = errors;
-if(!(((typeof data89 == "number") && (!(data89 % 1) && !isNaN(data89))) && (isFinite(data89)))){
-const err203 = {instancePath:instancePath+"/work/all/listing/added",schemaPath:"#/$defs/listing/properties/added/type",keyword:"type",params:{type: "integer"},message:"must be integer"};
+if(data87 < 1 || isNaN(data87)){
+const err203 = {instancePath:instancePath+"/work/totals/earlier",schemaPath:"#/properties/work/anyOf/1/properties/totals/properties/earlier/minimum",keyword:"minimum",params:{comparison: ">=", limit: 1},message:"must be >= 1"};
 if(vErrors === null){
 vErrors = [err203];
 }
@@ -3862,10 +3862,20 @@ vErrors.push(err203);
 }
 errors++;
 }
-if(errors === _errs215){
-if((typeof data89 == "number") && (isFinite(data89))){
-if(data89 > 9007199254740991 || isNaN(data89)){
-const err204 = {instancePath:instancePath+"/work/all/listing/added",schemaPath:"#/$defs/listing/properties/added/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"};
+}
+}
+}
+var valid24 = _errs208 === errors;
+}
+else {
+var valid24 = true;
+}
+if(valid24){
+if(data79.failedBefore !== undefined && func0.call(data79, "failedBefore")){
+let data88 = data79.failedBefore;
+const _errs210 = errors;
+if(!(((typeof data88 == "number") && (!(data88 % 1) && !isNaN(data88))) && (isFinite(data88)))){
+const err204 = {instancePath:instancePath+"/work/totals/failedBefore",schemaPath:"#/properties/work/anyOf/1/properties/totals/properties/failedBefore/type",keyword:"type",params:{type: "integer"},message:"must be integer"};
 if(vErrors === null){
 vErrors = [err204];
 }
@@ -3874,9 +3884,10 @@ vErrors.push(err204);
 }
 errors++;
 }
-else {
-if(data89 < 0 || isNaN(data89)){
-const err205 = {instancePath:instancePath+"/work/all/listing/added",schemaPath:"#/$defs/listing/properties/added/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"};
+if(errors === _errs210){
+if((typeof data88 == "number") && (isFinite(data88))){
+if(data88 > 9007199254740991 || isNaN(data88)){
+const err205 = {instancePath:instancePath+"/work/totals/failedBefore",schemaPath:"#/properties/work/anyOf/1/properties/totals/properties/failedBefore/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"};
 if(vErrors === null){
 vErrors = [err205];
 }
@@ -3885,22 +3896,9 @@ vErrors.push(err205);
 }
 errors++;
 }
-}
-}
-}
-var valid27 = _errs215 === errors;
-}
 else {
-var valid27 = true;
-}
-}
-}
-}
-}
-}
-}
-else {
-const err206 = {instancePath:instancePath+"/work/all/listing",schemaPath:"#/$defs/listing/type",keyword:"type",params:{type: "object"},message:"must be object"};
+if(data88 < 1 || isNaN(data88)){
+const err206 = {instancePath:instancePath+"/work/totals/failedBefore",schemaPath:"#/properties/work/anyOf/1/properties/totals/properties/failedBefore/minimum",keyword:"minimum",params:{comparison: ">=", limit: 1},message:"must be >= 1"};
 if(vErrors === null){
 vErrors = [err206];
 }
@@ -3910,17 +3908,26 @@ vErrors.push(err206);
 errors++;
 }
 }
-var valid25 = _errs205 === errors;
+}
+}
+var valid24 = _errs210 === errors;
 }
 else {
-var valid25 = true;
+var valid24 = true;
 }
-if(valid25){
-if(data83.hungry !== undefined && func0.call(data83, "hungry")){
-let data90 = data83.hungry;
-const _errs217 = errors;
-if(!(((typeof data90 == "number") && (!(data90 % 1) && !isNaN(data90))) && (isFinite(data90)))){
-const err207 = {instancePath:instancePath+"/work/all/hungry",schemaPath:"#/properties/work/anyOf/1/properties/all/properties/hungry/type",keyword:"type",params:{type: "integer"},message:"must be integer"};
+}
+}
+}
+}
+}
+}
+}
+}
+}
+}
+}
+else {
+const err207 = {instancePath:instancePath+"/work/totals",schemaPath:"#/properties/work/anyOf/1/properties/totals/type",keyword:"type",params:{type: "object"},message:"must be object"};
 if(vErrors === null){
 vErrors = [err207];
 }
@@ -3929,10 +3936,21 @@ vErrors.push(err207);
 }
 errors++;
 }
-if(errors === _errs217){
-if((typeof data90 == "number") && (isFinite(data90))){
-if(data90 > 9007199254740991 || isNaN(data90)){
-const err208 = {instancePath:instancePath+"/work/all/hungry",schemaPath:"#/properties/work/anyOf/1/properties/all/properties/hungry/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"};
+}
+var valid13 = _errs191 === errors;
+}
+else {
+var valid13 = true;
+}
+if(valid13){
+if(data31.all !== undefined && func0.call(data31, "all")){
+let data89 = data31.all;
+const _errs212 = errors;
+if(errors === _errs212){
+if(data89 && typeof data89 == "object" && !Array.isArray(data89)){
+let missing12;
+if((((((((((data89.imported === undefined) || (!(func0.call(data89, "imported")))) && (missing12 = "imported")) || (((data89.hungry === undefined) || (!(func0.call(data89, "hungry")))) && (missing12 = "hungry"))) || (((data89.taken === undefined) || (!(func0.call(data89, "taken")))) && (missing12 = "taken"))) || (((data89.pendingIn === undefined) || (!(func0.call(data89, "pendingIn")))) && (missing12 = "pendingIn"))) || (((data89.failedIn === undefined) || (!(func0.call(data89, "failedIn")))) && (missing12 = "failedIn"))) || (((data89.failing === undefined) || (!(func0.call(data89, "failing")))) && (missing12 = "failing"))) || (((data89.calling === undefined) || (!(func0.call(data89, "calling")))) && (missing12 = "calling"))) || (((data89.mailed === undefined) || (!(func0.call(data89, "mailed")))) && (missing12 = "mailed"))){
+const err208 = {instancePath:instancePath+"/work/all",schemaPath:"#/properties/work/anyOf/1/properties/all/required",keyword:"required",params:{missingProperty: missing12},message:"must have required property '"+missing12+"'"};
 if(vErrors === null){
 vErrors = [err208];
 }
@@ -3942,8 +3960,10 @@ vErrors.push(err208);
 errors++;
 }
 else {
-if(data90 < 0 || isNaN(data90)){
-const err209 = {instancePath:instancePath+"/work/all/hungry",schemaPath:"#/properties/work/anyOf/1/properties/all/properties/hungry/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"};
+const _errs214 = errors;
+for(const key12 of Object.keys(data89)){
+if(!(func0.call(schema31.properties.work.anyOf[1].properties.all.properties, key12))){
+const err209 = {instancePath:instancePath+"/work/all",schemaPath:"#/properties/work/anyOf/1/properties/all/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key12},message:"must NOT have additional properties"};
 if(vErrors === null){
 vErrors = [err209];
 }
@@ -3951,21 +3971,14 @@ else {
 vErrors.push(err209);
 }
 errors++;
+break;
 }
 }
-}
-}
-var valid25 = _errs217 === errors;
-}
-else {
-var valid25 = true;
-}
-if(valid25){
-if(data83.taken !== undefined && func0.call(data83, "taken")){
-let data91 = data83.taken;
-const _errs219 = errors;
-if(!(((typeof data91 == "number") && (!(data91 % 1) && !isNaN(data91))) && (isFinite(data91)))){
-const err210 = {instancePath:instancePath+"/work/all/taken",schemaPath:"#/properties/work/anyOf/1/properties/all/properties/taken/type",keyword:"type",params:{type: "integer"},message:"must be integer"};
+if(_errs214 === errors){
+if(data89.imported !== undefined && func0.call(data89, "imported")){
+const _errs215 = errors;
+if(typeof data89.imported !== "boolean"){
+const err210 = {instancePath:instancePath+"/work/all/imported",schemaPath:"#/properties/work/anyOf/1/properties/all/properties/imported/type",keyword:"type",params:{type: "boolean"},message:"must be boolean"};
 if(vErrors === null){
 vErrors = [err210];
 }
@@ -3974,10 +3987,21 @@ vErrors.push(err210);
 }
 errors++;
 }
-if(errors === _errs219){
-if((typeof data91 == "number") && (isFinite(data91))){
-if(data91 > 9007199254740991 || isNaN(data91)){
-const err211 = {instancePath:instancePath+"/work/all/taken",schemaPath:"#/properties/work/anyOf/1/properties/all/properties/taken/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"};
+var valid25 = _errs215 === errors;
+}
+else {
+var valid25 = true;
+}
+if(valid25){
+if(data89.listing !== undefined && func0.call(data89, "listing")){
+let data91 = data89.listing;
+const _errs217 = errors;
+const _errs218 = errors;
+if(errors === _errs218){
+if(data91 && typeof data91 == "object" && !Array.isArray(data91)){
+let missing13;
+if((((((data91.names === undefined) || (!(func0.call(data91, "names")))) && (missing13 = "names")) || (((data91.shares === undefined) || (!(func0.call(data91, "shares")))) && (missing13 = "shares"))) || (((data91.found === undefined) || (!(func0.call(data91, "found")))) && (missing13 = "found"))) || (((data91.added === undefined) || (!(func0.call(data91, "added")))) && (missing13 = "added"))){
+const err211 = {instancePath:instancePath+"/work/all/listing",schemaPath:"#/$defs/listing/required",keyword:"required",params:{missingProperty: missing13},message:"must have required property '"+missing13+"'"};
 if(vErrors === null){
 vErrors = [err211];
 }
@@ -3987,8 +4011,10 @@ vErrors.push(err211);
 errors++;
 }
 else {
-if(data91 < 0 || isNaN(data91)){
-const err212 = {instancePath:instancePath+"/work/all/taken",schemaPath:"#/properties/work/anyOf/1/properties/all/properties/taken/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"};
+const _errs220 = errors;
+for(const key13 of Object.keys(data91)){
+if(!((((key13 === "names") || (key13 === "shares")) || (key13 === "found")) || (key13 === "added"))){
+const err212 = {instancePath:instancePath+"/work/all/listing",schemaPath:"#/$defs/listing/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key13},message:"must NOT have additional properties"};
 if(vErrors === null){
 vErrors = [err212];
 }
@@ -3996,23 +4022,17 @@ else {
 vErrors.push(err212);
 }
 errors++;
+break;
 }
 }
-}
-}
-var valid25 = _errs219 === errors;
-}
-else {
-var valid25 = true;
-}
-if(valid25){
-if(data83.pendingIn !== undefined && func0.call(data83, "pendingIn")){
-let data92 = data83.pendingIn;
+if(_errs220 === errors){
+if(data91.names !== undefined && func0.call(data91, "names")){
+let data92 = data91.names;
 const _errs221 = errors;
 if(errors === _errs221){
-if(Array.isArray(data92)){
-if(data92.length > 256){
-const err213 = {instancePath:instancePath+"/work/all/pendingIn",schemaPath:"#/properties/work/anyOf/1/properties/all/properties/pendingIn/maxItems",keyword:"maxItems",params:{limit: 256},message:"must NOT have more than 256 items"};
+if(typeof data92 === "string"){
+if(!pattern6.test(data92)){
+const err213 = {instancePath:instancePath+"/work/all/listing/names",schemaPath:"#/$defs/listing/properties/names/pattern",keyword:"pattern",params:{pattern: "^[0-9a-f]{32}$"},message:"must match pattern \""+"^[0-9a-f]{32}$"+"\""};
 if(vErrors === null){
 vErrors = [err213];
 }
@@ -4021,14 +4041,9 @@ vErrors.push(err213);
 }
 errors++;
 }
+}
 else {
-var valid28 = true;
-const len8 = data92.length;
-for(let i8=0; i8<len8; i8++){
-let data93 = data92[i8];
-const _errs223 = errors;
-if(!(((typeof data93 == "number") && (!(data93 % 1) && !isNaN(data93))) && (isFinite(data93)))){
-const err214 = {instancePath:instancePath+"/work/all/pendingIn/" + i8,schemaPath:"#/properties/work/anyOf/1/properties/all/properties/pendingIn/items/type",keyword:"type",params:{type: "integer"},message:"must be integer"};
+const err214 = {instancePath:instancePath+"/work/all/listing/names",schemaPath:"#/$defs/listing/properties/names/type",keyword:"type",params:{type: "string"},message:"must be string"};
 if(vErrors === null){
 vErrors = [err214];
 }
@@ -4037,10 +4052,18 @@ vErrors.push(err214);
 }
 errors++;
 }
-if(errors === _errs223){
-if((typeof data93 == "number") && (isFinite(data93))){
-if(data93 > 255 || isNaN(data93)){
-const err215 = {instancePath:instancePath+"/work/all/pendingIn/" + i8,schemaPath:"#/properties/work/anyOf/1/properties/all/properties/pendingIn/items/maximum",keyword:"maximum",params:{comparison: "<=", limit: 255},message:"must be <= 255"};
+}
+var valid27 = _errs221 === errors;
+}
+else {
+var valid27 = true;
+}
+if(valid27){
+if(data91.shares !== undefined && func0.call(data91, "shares")){
+let data93 = data91.shares;
+const _errs223 = errors;
+if(!(((typeof data93 == "number") && (!(data93 % 1) && !isNaN(data93))) && (isFinite(data93)))){
+const err215 = {instancePath:instancePath+"/work/all/listing/shares",schemaPath:"#/$defs/listing/properties/shares/type",keyword:"type",params:{type: "integer"},message:"must be integer"};
 if(vErrors === null){
 vErrors = [err215];
 }
@@ -4049,9 +4072,10 @@ vErrors.push(err215);
 }
 errors++;
 }
-else {
-if(data93 < 0 || isNaN(data93)){
-const err216 = {instancePath:instancePath+"/work/all/pendingIn/" + i8,schemaPath:"#/properties/work/anyOf/1/properties/all/properties/pendingIn/items/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"};
+if(errors === _errs223){
+if((typeof data93 == "number") && (isFinite(data93))){
+if(data93 > 1024 || isNaN(data93)){
+const err216 = {instancePath:instancePath+"/work/all/listing/shares",schemaPath:"#/$defs/listing/properties/shares/maximum",keyword:"maximum",params:{comparison: "<=", limit: 1024},message:"must be <= 1024"};
 if(vErrors === null){
 vErrors = [err216];
 }
@@ -4060,18 +4084,9 @@ vErrors.push(err216);
 }
 errors++;
 }
-}
-}
-}
-var valid28 = _errs223 === errors;
-if(!valid28){
-break;
-}
-}
-}
-}
 else {
-const err217 = {instancePath:instancePath+"/work/all/pendingIn",schemaPath:"#/properties/work/anyOf/1/properties/all/properties/pendingIn/type",keyword:"type",params:{type: "array"},message:"must be array"};
+if(data93 < 1 || isNaN(data93)){
+const err217 = {instancePath:instancePath+"/work/all/listing/shares",schemaPath:"#/$defs/listing/properties/shares/minimum",keyword:"minimum",params:{comparison: ">=", limit: 1},message:"must be >= 1"};
 if(vErrors === null){
 vErrors = [err217];
 }
@@ -4081,19 +4096,19 @@ vErrors.push(err217);
 errors++;
 }
 }
-var valid25 = _errs221 === errors;
+}
+}
+var valid27 = _errs223 === errors;
 }
 else {
-var valid25 = true;
+var valid27 = true;
 }
-if(valid25){
-if(data83.failedIn !== undefined && func0.call(data83, "failedIn")){
-let data94 = data83.failedIn;
+if(valid27){
+if(data91.found !== undefined && func0.call(data91, "found")){
+let data94 = data91.found;
 const _errs225 = errors;
-if(errors === _errs225){
-if(Array.isArray(data94)){
-if(data94.length > 256){
-const err218 = {instancePath:instancePath+"/work/all/failedIn",schemaPath:"#/properties/work/anyOf/1/properties/all/properties/failedIn/maxItems",keyword:"maxItems",params:{limit: 256},message:"must NOT have more than 256 items"};
+if(!(((typeof data94 == "number") && (!(data94 % 1) && !isNaN(data94))) && (isFinite(data94)))){
+const err218 = {instancePath:instancePath+"/work/all/listing/found",schemaPath:"#/$defs/listing/properties/found/type",keyword:"type",params:{type: "integer"},message:"must be integer"};
 if(vErrors === null){
 vErrors = [err218];
 }
@@ -4102,14 +4117,10 @@ vErrors.push(err218);
 }
 errors++;
 }
-else {
-var valid29 = true;
-const len9 = data94.length;
-for(let i9=0; i9<len9; i9++){
-let data95 = data94[i9];
-const _errs227 = errors;
-if(!(((typeof data95 == "number") && (!(data95 % 1) && !isNaN(data95))) && (isFinite(data95)))){
-const err219 = {instancePath:instancePath+"/work/all/failedIn/" + i9,schemaPath:"#/properties/work/anyOf/1/properties/all/properties/failedIn/items/type",keyword:"type",params:{type: "integer"},message:"must be integer"};
+if(errors === _errs225){
+if((typeof data94 == "number") && (isFinite(data94))){
+if(data94 > 9007199254740991 || isNaN(data94)){
+const err219 = {instancePath:instancePath+"/work/all/listing/found",schemaPath:"#/$defs/listing/properties/found/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"};
 if(vErrors === null){
 vErrors = [err219];
 }
@@ -4118,10 +4129,9 @@ vErrors.push(err219);
 }
 errors++;
 }
-if(errors === _errs227){
-if((typeof data95 == "number") && (isFinite(data95))){
-if(data95 > 255 || isNaN(data95)){
-const err220 = {instancePath:instancePath+"/work/all/failedIn/" + i9,schemaPath:"#/properties/work/anyOf/1/properties/all/properties/failedIn/items/maximum",keyword:"maximum",params:{comparison: "<=", limit: 255},message:"must be <= 255"};
+else {
+if(data94 < 0 || isNaN(data94)){
+const err220 = {instancePath:instancePath+"/work/all/listing/found",schemaPath:"#/$defs/listing/properties/found/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"};
 if(vErrors === null){
 vErrors = [err220];
 }
@@ -4130,9 +4140,20 @@ vErrors.push(err220);
 }
 errors++;
 }
+}
+}
+}
+var valid27 = _errs225 === errors;
+}
 else {
-if(data95 < 0 || isNaN(data95)){
-const err221 = {instancePath:instancePath+"/work/all/failedIn/" + i9,schemaPath:"#/properties/work/anyOf/1/properties/all/properties/failedIn/items/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"};
+var valid27 = true;
+}
+if(valid27){
+if(data91.added !== undefined && func0.call(data91, "added")){
+let data95 = data91.added;
+const _errs227 = errors;
+if(!(((typeof data95 == "number") && (!(data95 % 1) && !isNaN(data95))) && (isFinite(data95)))){
+const err221 = {instancePath:instancePath+"/work/all/listing/added",schemaPath:"#/$defs/listing/properties/added/type",keyword:"type",params:{type: "integer"},message:"must be integer"};
 if(vErrors === null){
 vErrors = [err221];
 }
@@ -4141,18 +4162,10 @@ vErrors.push(err221);
 }
 errors++;
 }
-}
-}
-}
-var valid29 = _errs227 === errors;
-if(!valid29){
-break;
-}
-}
-}
-}
-else {
-const err222 = {instancePath:instancePath+"/work/all/failedIn",schemaPath:"#/properties/work/anyOf/1/properties/all/properties/failedIn/type",keyword:"type",params:{type: "array"},message:"must be array"};
+if(errors === _errs227){
+if((typeof data95 == "number") && (isFinite(data95))){
+if(data95 > 9007199254740991 || isNaN(data95)){
+const err222 = {instancePath:instancePath+"/work/all/listing/added",schemaPath:"#/$defs/listing/properties/added/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"};
 if(vErrors === null){
 vErrors = [err222];
 }
@@ -4161,20 +4174,9 @@ vErrors.push(err222);
 }
 errors++;
 }
-}
-var valid25 = _errs225 === errors;
-}
 else {
-var valid25 = true;
-}
-if(valid25){
-if(data83.failing !== undefined && func0.call(data83, "failing")){
-let data96 = data83.failing;
-const _errs229 = errors;
-if(errors === _errs229){
-if(Array.isArray(data96)){
-if(data96.length > 64){
-const err223 = {instancePath:instancePath+"/work/all/failing",schemaPath:"#/properties/work/anyOf/1/properties/all/properties/failing/maxItems",keyword:"maxItems",params:{limit: 64},message:"must NOT have more than 64 items"};
+if(data95 < 0 || isNaN(data95)){
+const err223 = {instancePath:instancePath+"/work/all/listing/added",schemaPath:"#/$defs/listing/properties/added/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"};
 if(vErrors === null){
 vErrors = [err223];
 }
@@ -4183,14 +4185,22 @@ vErrors.push(err223);
 }
 errors++;
 }
+}
+}
+}
+var valid27 = _errs227 === errors;
+}
 else {
-var valid30 = true;
-const len10 = data96.length;
-for(let i10=0; i10<len10; i10++){
-let data97 = data96[i10];
-const _errs231 = errors;
-if(!(((typeof data97 == "number") && (!(data97 % 1) && !isNaN(data97))) && (isFinite(data97)))){
-const err224 = {instancePath:instancePath+"/work/all/failing/" + i10,schemaPath:"#/properties/work/anyOf/1/properties/all/properties/failing/items/type",keyword:"type",params:{type: "integer"},message:"must be integer"};
+var valid27 = true;
+}
+}
+}
+}
+}
+}
+}
+else {
+const err224 = {instancePath:instancePath+"/work/all/listing",schemaPath:"#/$defs/listing/type",keyword:"type",params:{type: "object"},message:"must be object"};
 if(vErrors === null){
 vErrors = [err224];
 }
@@ -4199,10 +4209,18 @@ vErrors.push(err224);
 }
 errors++;
 }
-if(errors === _errs231){
-if((typeof data97 == "number") && (isFinite(data97))){
-if(data97 > 65535 || isNaN(data97)){
-const err225 = {instancePath:instancePath+"/work/all/failing/" + i10,schemaPath:"#/properties/work/anyOf/1/properties/all/properties/failing/items/maximum",keyword:"maximum",params:{comparison: "<=", limit: 65535},message:"must be <= 65535"};
+}
+var valid25 = _errs217 === errors;
+}
+else {
+var valid25 = true;
+}
+if(valid25){
+if(data89.hungry !== undefined && func0.call(data89, "hungry")){
+let data96 = data89.hungry;
+const _errs229 = errors;
+if(!(((typeof data96 == "number") && (!(data96 % 1) && !isNaN(data96))) && (isFinite(data96)))){
+const err225 = {instancePath:instancePath+"/work/all/hungry",schemaPath:"#/properties/work/anyOf/1/properties/all/properties/hungry/type",keyword:"type",params:{type: "integer"},message:"must be integer"};
 if(vErrors === null){
 vErrors = [err225];
 }
@@ -4211,9 +4229,10 @@ vErrors.push(err225);
 }
 errors++;
 }
-else {
-if(data97 < 0 || isNaN(data97)){
-const err226 = {instancePath:instancePath+"/work/all/failing/" + i10,schemaPath:"#/properties/work/anyOf/1/properties/all/properties/failing/items/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"};
+if(errors === _errs229){
+if((typeof data96 == "number") && (isFinite(data96))){
+if(data96 > 9007199254740991 || isNaN(data96)){
+const err226 = {instancePath:instancePath+"/work/all/hungry",schemaPath:"#/properties/work/anyOf/1/properties/all/properties/hungry/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"};
 if(vErrors === null){
 vErrors = [err226];
 }
@@ -4222,18 +4241,9 @@ vErrors.push(err226);
 }
 errors++;
 }
-}
-}
-}
-var valid30 = _errs231 === errors;
-if(!valid30){
-break;
-}
-}
-}
-}
 else {
-const err227 = {instancePath:instancePath+"/work/all/failing",schemaPath:"#/properties/work/anyOf/1/properties/all/properties/failing/type",keyword:"type",params:{type: "array"},message:"must be array"};
+if(data96 < 0 || isNaN(data96)){
+const err227 = {instancePath:instancePath+"/work/all/hungry",schemaPath:"#/properties/work/anyOf/1/properties/all/properties/hungry/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"};
 if(vErrors === null){
 vErrors = [err227];
 }
@@ -4243,19 +4253,19 @@ vErrors.push(err227);
 errors++;
 }
 }
+}
+}
 var valid25 = _errs229 === errors;
 }
 else {
 var valid25 = true;
 }
 if(valid25){
-if(data83.calling !== undefined && func0.call(data83, "calling")){
-let data98 = data83.calling;
-const _errs233 = errors;
-if(errors === _errs233){
-if(Array.isArray(data98)){
-if(data98.length > 64){
-const err228 = {instancePath:instancePath+"/work/all/calling",schemaPath:"#/properties/work/anyOf/1/properties/all/properties/calling/maxItems",keyword:"maxItems",params:{limit: 64},message:"must NOT have more than 64 items"};
+if(data89.taken !== undefined && func0.call(data89, "taken")){
+let data97 = data89.taken;
+const _errs231 = errors;
+if(!(((typeof data97 == "number") && (!(data97 % 1) && !isNaN(data97))) && (isFinite(data97)))){
+const err228 = {instancePath:instancePath+"/work/all/taken",schemaPath:"#/properties/work/anyOf/1/properties/all/properties/taken/type",keyword:"type",params:{type: "integer"},message:"must be integer"};
 if(vErrors === null){
 vErrors = [err228];
 }
@@ -4264,14 +4274,10 @@ vErrors.push(err228);
 }
 errors++;
 }
-else {
-var valid31 = true;
-const len11 = data98.length;
-for(let i11=0; i11<len11; i11++){
-let data99 = data98[i11];
-const _errs235 = errors;
-if(!(((typeof data99 == "number") && (!(data99 % 1) && !isNaN(data99))) && (isFinite(data99)))){
-const err229 = {instancePath:instancePath+"/work/all/calling/" + i11,schemaPath:"#/properties/work/anyOf/1/properties/all/properties/calling/items/type",keyword:"type",params:{type: "integer"},message:"must be integer"};
+if(errors === _errs231){
+if((typeof data97 == "number") && (isFinite(data97))){
+if(data97 > 9007199254740991 || isNaN(data97)){
+const err229 = {instancePath:instancePath+"/work/all/taken",schemaPath:"#/properties/work/anyOf/1/properties/all/properties/taken/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"};
 if(vErrors === null){
 vErrors = [err229];
 }
@@ -4280,10 +4286,9 @@ vErrors.push(err229);
 }
 errors++;
 }
-if(errors === _errs235){
-if((typeof data99 == "number") && (isFinite(data99))){
-if(data99 > 65535 || isNaN(data99)){
-const err230 = {instancePath:instancePath+"/work/all/calling/" + i11,schemaPath:"#/properties/work/anyOf/1/properties/all/properties/calling/items/maximum",keyword:"maximum",params:{comparison: "<=", limit: 65535},message:"must be <= 65535"};
+else {
+if(data97 < 0 || isNaN(data97)){
+const err230 = {instancePath:instancePath+"/work/all/taken",schemaPath:"#/properties/work/anyOf/1/properties/all/properties/taken/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"};
 if(vErrors === null){
 vErrors = [err230];
 }
@@ -4292,9 +4297,22 @@ vErrors.push(err230);
 }
 errors++;
 }
+}
+}
+}
+var valid25 = _errs231 === errors;
+}
 else {
-if(data99 < 0 || isNaN(data99)){
-const err231 = {instancePath:instancePath+"/work/all/calling/" + i11,schemaPath:"#/properties/work/anyOf/1/properties/all/properties/calling/items/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"};
+var valid25 = true;
+}
+if(valid25){
+if(data89.pendingIn !== undefined && func0.call(data89, "pendingIn")){
+let data98 = data89.pendingIn;
+const _errs233 = errors;
+if(errors === _errs233){
+if(Array.isArray(data98)){
+if(data98.length > 256){
+const err231 = {instancePath:instancePath+"/work/all/pendingIn",schemaPath:"#/properties/work/anyOf/1/properties/all/properties/pendingIn/maxItems",keyword:"maxItems",params:{limit: 256},message:"must NOT have more than 256 items"};
 if(vErrors === null){
 vErrors = [err231];
 }
@@ -4303,23 +4321,62 @@ vErrors.push(err231);
 }
 errors++;
 }
+else {
+var valid28 = true;
+const len8 = data98.length;
+for(let i8=0; i8<len8; i8++){
+let data99 = data98[i8];
+const _errs235 = errors;
+if(!(((typeof data99 == "number") && (!(data99 % 1) && !isNaN(data99))) && (isFinite(data99)))){
+const err232 = {instancePath:instancePath+"/work/all/pendingIn/" + i8,schemaPath:"#/properties/work/anyOf/1/properties/all/properties/pendingIn/items/type",keyword:"type",params:{type: "integer"},message:"must be integer"};
+if(vErrors === null){
+vErrors = [err232];
+}
+else {
+vErrors.push(err232);
+}
+errors++;
+}
+if(errors === _errs235){
+if((typeof data99 == "number") && (isFinite(data99))){
+if(data99 > 255 || isNaN(data99)){
+const err233 = {instancePath:instancePath+"/work/all/pendingIn/" + i8,schemaPath:"#/properties/work/anyOf/1/properties/all/properties/pendingIn/items/maximum",keyword:"maximum",params:{comparison: "<=", limit: 255},message:"must be <= 255"};
+if(vErrors === null){
+vErrors = [err233];
+}
+else {
+vErrors.push(err233);
+}
+errors++;
+}
+else {
+if(data99 < 0 || isNaN(data99)){
+const err234 = {instancePath:instancePath+"/work/all/pendingIn/" + i8,schemaPath:"#/properties/work/anyOf/1/properties/all/properties/pendingIn/items/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"};
+if(vErrors === null){
+vErrors = [err234];
+}
+else {
+vErrors.push(err234);
+}
+errors++;
 }
 }
 }
-var valid31 = _errs235 === errors;
-if(!valid31){
+}
+var valid28 = _errs235 === errors;
+if(!valid28){
 break;
 }
 }
 }
 }
 else {
-const err232 = {instancePath:instancePath+"/work/all/calling",schemaPath:"#/properties/work/anyOf/1/properties/all/properties/calling/type",keyword:"type",params:{type: "array"},message:"must be array"};
+const err235 = {instancePath:instancePath+"/work/all/pendingIn",schemaPath:"#/properties/work/anyOf/1/properties/all/properties/pendingIn/type",keyword:"type",params:{type: "array"},message:"must be array"};
 if(vErrors === null){
-vErrors = [err232];
+vErrors = [err235];
 }
 else {
-vErrors.push(err232);
+vErrors.push(err235);
 }
 errors++;
 }
@@ -4330,19 +4387,262 @@ else {
 var valid25 = true;
 }
 if(valid25){
-if(data83.mailed !== undefined && func0.call(data83, "mailed")){
+if(data89.failedIn !== undefined && func0.call(data89, "failedIn")){
+let data100 = data89.failedIn;
 const _errs237 = errors;
-if(typeof data83.mailed !== "boolean"){
-const err233 = {instancePath:instancePath+"/work/all/mailed",schemaPath:"#/properties/work/anyOf/1/properties/all/properties/mailed/type",keyword:"type",params:{type: "boolean"},message:"must be boolean"};
+if(errors === _errs237){
+if(Array.isArray(data100)){
+if(data100.length > 256){
+const err236 = {instancePath:instancePath+"/work/all/failedIn",schemaPath:"#/properties/work/anyOf/1/properties/all/properties/failedIn/maxItems",keyword:"maxItems",params:{limit: 256},message:"must NOT have more than 256 items"};
 if(vErrors === null){
-vErrors = [err233];
+vErrors = [err236];
 }
 else {
-vErrors.push(err233);
+vErrors.push(err236);
 }
 errors++;
 }
+else {
+var valid29 = true;
+const len9 = data100.length;
+for(let i9=0; i9<len9; i9++){
+let data101 = data100[i9];
+const _errs239 = errors;
+if(!(((typeof data101 == "number") && (!(data101 % 1) && !isNaN(data101))) && (isFinite(data101)))){
+const err237 = {instancePath:instancePath+"/work/all/failedIn/" + i9,schemaPath:"#/properties/work/anyOf/1/properties/all/properties/failedIn/items/type",keyword:"type",params:{type: "integer"},message:"must be integer"};
+if(vErrors === null){
+vErrors = [err237];
+}
+else {
+vErrors.push(err237);
+}
+errors++;
+}
+if(errors === _errs239){
+if((typeof data101 == "number") && (isFinite(data101))){
+if(data101 > 255 || isNaN(data101)){
+const err238 = {instancePath:instancePath+"/work/all/failedIn/" + i9,schemaPath:"#/properties/work/anyOf/1/properties/all/properties/failedIn/items/maximum",keyword:"maximum",params:{comparison: "<=", limit: 255},message:"must be <= 255"};
+if(vErrors === null){
+vErrors = [err238];
+}
+else {
+vErrors.push(err238);
+}
+errors++;
+}
+else {
+if(data101 < 0 || isNaN(data101)){
+const err239 = {instancePath:instancePath+"/work/all/failedIn/" + i9,schemaPath:"#/properties/work/anyOf/1/properties/all/properties/failedIn/items/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"};
+if(vErrors === null){
+vErrors = [err239];
+}
+else {
+vErrors.push(err239);
+}
+errors++;
+}
+}
+}
+}
+var valid29 = _errs239 === errors;
+if(!valid29){
+break;
+}
+}
+}
+}
+else {
+const err240 = {instancePath:instancePath+"/work/all/failedIn",schemaPath:"#/properties/work/anyOf/1/properties/all/properties/failedIn/type",keyword:"type",params:{type: "array"},message:"must be array"};
+if(vErrors === null){
+vErrors = [err240];
+}
+else {
+vErrors.push(err240);
+}
+errors++;
+}
+}
 var valid25 = _errs237 === errors;
+}
+else {
+var valid25 = true;
+}
+if(valid25){
+if(data89.failing !== undefined && func0.call(data89, "failing")){
+let data102 = data89.failing;
+const _errs241 = errors;
+if(errors === _errs241){
+if(Array.isArray(data102)){
+if(data102.length > 64){
+const err241 = {instancePath:instancePath+"/work/all/failing",schemaPath:"#/properties/work/anyOf/1/properties/all/properties/failing/maxItems",keyword:"maxItems",params:{limit: 64},message:"must NOT have more than 64 items"};
+if(vErrors === null){
+vErrors = [err241];
+}
+else {
+vErrors.push(err241);
+}
+errors++;
+}
+else {
+var valid30 = true;
+const len10 = data102.length;
+for(let i10=0; i10<len10; i10++){
+let data103 = data102[i10];
+const _errs243 = errors;
+if(!(((typeof data103 == "number") && (!(data103 % 1) && !isNaN(data103))) && (isFinite(data103)))){
+const err242 = {instancePath:instancePath+"/work/all/failing/" + i10,schemaPath:"#/properties/work/anyOf/1/properties/all/properties/failing/items/type",keyword:"type",params:{type: "integer"},message:"must be integer"};
+if(vErrors === null){
+vErrors = [err242];
+}
+else {
+vErrors.push(err242);
+}
+errors++;
+}
+if(errors === _errs243){
+if((typeof data103 == "number") && (isFinite(data103))){
+if(data103 > 65535 || isNaN(data103)){
+const err243 = {instancePath:instancePath+"/work/all/failing/" + i10,schemaPath:"#/properties/work/anyOf/1/properties/all/properties/failing/items/maximum",keyword:"maximum",params:{comparison: "<=", limit: 65535},message:"must be <= 65535"};
+if(vErrors === null){
+vErrors = [err243];
+}
+else {
+vErrors.push(err243);
+}
+errors++;
+}
+else {
+if(data103 < 0 || isNaN(data103)){
+const err244 = {instancePath:instancePath+"/work/all/failing/" + i10,schemaPath:"#/properties/work/anyOf/1/properties/all/properties/failing/items/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"};
+if(vErrors === null){
+vErrors = [err244];
+}
+else {
+vErrors.push(err244);
+}
+errors++;
+}
+}
+}
+}
+var valid30 = _errs243 === errors;
+if(!valid30){
+break;
+}
+}
+}
+}
+else {
+const err245 = {instancePath:instancePath+"/work/all/failing",schemaPath:"#/properties/work/anyOf/1/properties/all/properties/failing/type",keyword:"type",params:{type: "array"},message:"must be array"};
+if(vErrors === null){
+vErrors = [err245];
+}
+else {
+vErrors.push(err245);
+}
+errors++;
+}
+}
+var valid25 = _errs241 === errors;
+}
+else {
+var valid25 = true;
+}
+if(valid25){
+if(data89.calling !== undefined && func0.call(data89, "calling")){
+let data104 = data89.calling;
+const _errs245 = errors;
+if(errors === _errs245){
+if(Array.isArray(data104)){
+if(data104.length > 64){
+const err246 = {instancePath:instancePath+"/work/all/calling",schemaPath:"#/properties/work/anyOf/1/properties/all/properties/calling/maxItems",keyword:"maxItems",params:{limit: 64},message:"must NOT have more than 64 items"};
+if(vErrors === null){
+vErrors = [err246];
+}
+else {
+vErrors.push(err246);
+}
+errors++;
+}
+else {
+var valid31 = true;
+const len11 = data104.length;
+for(let i11=0; i11<len11; i11++){
+let data105 = data104[i11];
+const _errs247 = errors;
+if(!(((typeof data105 == "number") && (!(data105 % 1) && !isNaN(data105))) && (isFinite(data105)))){
+const err247 = {instancePath:instancePath+"/work/all/calling/" + i11,schemaPath:"#/properties/work/anyOf/1/properties/all/properties/calling/items/type",keyword:"type",params:{type: "integer"},message:"must be integer"};
+if(vErrors === null){
+vErrors = [err247];
+}
+else {
+vErrors.push(err247);
+}
+errors++;
+}
+if(errors === _errs247){
+if((typeof data105 == "number") && (isFinite(data105))){
+if(data105 > 65535 || isNaN(data105)){
+const err248 = {instancePath:instancePath+"/work/all/calling/" + i11,schemaPath:"#/properties/work/anyOf/1/properties/all/properties/calling/items/maximum",keyword:"maximum",params:{comparison: "<=", limit: 65535},message:"must be <= 65535"};
+if(vErrors === null){
+vErrors = [err248];
+}
+else {
+vErrors.push(err248);
+}
+errors++;
+}
+else {
+if(data105 < 0 || isNaN(data105)){
+const err249 = {instancePath:instancePath+"/work/all/calling/" + i11,schemaPath:"#/properties/work/anyOf/1/properties/all/properties/calling/items/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"};
+if(vErrors === null){
+vErrors = [err249];
+}
+else {
+vErrors.push(err249);
+}
+errors++;
+}
+}
+}
+}
+var valid31 = _errs247 === errors;
+if(!valid31){
+break;
+}
+}
+}
+}
+else {
+const err250 = {instancePath:instancePath+"/work/all/calling",schemaPath:"#/properties/work/anyOf/1/properties/all/properties/calling/type",keyword:"type",params:{type: "array"},message:"must be array"};
+if(vErrors === null){
+vErrors = [err250];
+}
+else {
+vErrors.push(err250);
+}
+errors++;
+}
+}
+var valid25 = _errs245 === errors;
+}
+else {
+var valid25 = true;
+}
+if(valid25){
+if(data89.mailed !== undefined && func0.call(data89, "mailed")){
+const _errs249 = errors;
+if(typeof data89.mailed !== "boolean"){
+const err251 = {instancePath:instancePath+"/work/all/mailed",schemaPath:"#/properties/work/anyOf/1/properties/all/properties/mailed/type",keyword:"type",params:{type: "boolean"},message:"must be boolean"};
+if(vErrors === null){
+vErrors = [err251];
+}
+else {
+vErrors.push(err251);
+}
+errors++;
+}
+var valid25 = _errs249 === errors;
 }
 else {
 var valid25 = true;
@@ -4359,17 +4659,17 @@ var valid25 = true;
 }
 }
 else {
-const err234 = {instancePath:instancePath+"/work/all",schemaPath:"#/properties/work/anyOf/1/properties/all/type",keyword:"type",params:{type: "object"},message:"must be object"};
+const err252 = {instancePath:instancePath+"/work/all",schemaPath:"#/properties/work/anyOf/1/properties/all/type",keyword:"type",params:{type: "object"},message:"must be object"};
 if(vErrors === null){
-vErrors = [err234];
+vErrors = [err252];
 }
 else {
-vErrors.push(err234);
+vErrors.push(err252);
 }
 errors++;
 }
 }
-var valid13 = _errs200 === errors;
+var valid13 = _errs212 === errors;
 }
 else {
 var valid13 = true;
@@ -4394,12 +4694,12 @@ var valid13 = true;
 }
 }
 else {
-const err235 = {instancePath:instancePath+"/work",schemaPath:"#/properties/work/anyOf/1/type",keyword:"type",params:{type: "object"},message:"must be object"};
+const err253 = {instancePath:instancePath+"/work",schemaPath:"#/properties/work/anyOf/1/type",keyword:"type",params:{type: "object"},message:"must be object"};
 if(vErrors === null){
-vErrors = [err235];
+vErrors = [err253];
 }
 else {
-vErrors.push(err235);
+vErrors.push(err253);
 }
 errors++;
 }
@@ -4407,12 +4707,12 @@ errors++;
 var _valid3 = _errs88 === errors;
 valid12 = valid12 || _valid3;
 if(!valid12){
-const err236 = {instancePath:instancePath+"/work",schemaPath:"#/properties/work/anyOf",keyword:"anyOf",params:{},message:"must match a schema in anyOf"};
+const err254 = {instancePath:instancePath+"/work",schemaPath:"#/properties/work/anyOf",keyword:"anyOf",params:{},message:"must match a schema in anyOf"};
 if(vErrors === null){
-vErrors = [err236];
+vErrors = [err254];
 }
 else {
-vErrors.push(err236);
+vErrors.push(err254);
 }
 errors++;
 validate20.errors = vErrors;
@@ -4436,317 +4736,13 @@ var valid0 = true;
 }
 if(valid0){
 if(data.probe !== undefined && func0.call(data, "probe")){
-let data101 = data.probe;
-const _errs239 = errors;
-const _errs240 = errors;
-let valid32 = false;
-const _errs241 = errors;
-if(data101 !== null){
-const err237 = {instancePath:instancePath+"/probe",schemaPath:"#/properties/probe/anyOf/0/type",keyword:"type",params:{type: "null"},message:"must be null"};
-if(vErrors === null){
-vErrors = [err237];
-}
-else {
-vErrors.push(err237);
-}
-errors++;
-}
-var _valid4 = _errs241 === errors;
-valid32 = valid32 || _valid4;
-const _errs243 = errors;
-if(errors === _errs243){
-if(data101 && typeof data101 == "object" && !Array.isArray(data101)){
-let missing14;
-if((((data101.token === undefined) || (!(func0.call(data101, "token")))) && (missing14 = "token")) || (((data101.verdict === undefined) || (!(func0.call(data101, "verdict")))) && (missing14 = "verdict"))){
-const err238 = {instancePath:instancePath+"/probe",schemaPath:"#/properties/probe/anyOf/1/required",keyword:"required",params:{missingProperty: missing14},message:"must have required property '"+missing14+"'"};
-if(vErrors === null){
-vErrors = [err238];
-}
-else {
-vErrors.push(err238);
-}
-errors++;
-}
-else {
-const _errs245 = errors;
-for(const key14 of Object.keys(data101)){
-if(!((key14 === "token") || (key14 === "verdict"))){
-const err239 = {instancePath:instancePath+"/probe",schemaPath:"#/properties/probe/anyOf/1/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key14},message:"must NOT have additional properties"};
-if(vErrors === null){
-vErrors = [err239];
-}
-else {
-vErrors.push(err239);
-}
-errors++;
-break;
-}
-}
-if(_errs245 === errors){
-if(data101.token !== undefined && func0.call(data101, "token")){
-let data102 = data101.token;
-const _errs246 = errors;
-if(errors === _errs246){
-if(typeof data102 === "string"){
-if(!pattern7.test(data102)){
-const err240 = {instancePath:instancePath+"/probe/token",schemaPath:"#/properties/probe/anyOf/1/properties/token/pattern",keyword:"pattern",params:{pattern: "^[0-9a-f]{64}$"},message:"must match pattern \""+"^[0-9a-f]{64}$"+"\""};
-if(vErrors === null){
-vErrors = [err240];
-}
-else {
-vErrors.push(err240);
-}
-errors++;
-}
-}
-else {
-const err241 = {instancePath:instancePath+"/probe/token",schemaPath:"#/properties/probe/anyOf/1/properties/token/type",keyword:"type",params:{type: "string"},message:"must be string"};
-if(vErrors === null){
-vErrors = [err241];
-}
-else {
-vErrors.push(err241);
-}
-errors++;
-}
-}
-var valid33 = _errs246 === errors;
-}
-else {
-var valid33 = true;
-}
-if(valid33){
-if(data101.verdict !== undefined && func0.call(data101, "verdict")){
-let data103 = data101.verdict;
-const _errs248 = errors;
-if(typeof data103 !== "string"){
-const err242 = {instancePath:instancePath+"/probe/verdict",schemaPath:"#/properties/probe/anyOf/1/properties/verdict/type",keyword:"type",params:{type: "string"},message:"must be string"};
-if(vErrors === null){
-vErrors = [err242];
-}
-else {
-vErrors.push(err242);
-}
-errors++;
-}
-if(!(((data103 === "prepare") || (data103 === "commit")) || (data103 === "abort"))){
-const err243 = {instancePath:instancePath+"/probe/verdict",schemaPath:"#/properties/probe/anyOf/1/properties/verdict/enum",keyword:"enum",params:{allowedValues: schema31.properties.probe.anyOf[1].properties.verdict.enum},message:"must be equal to one of the allowed values"};
-if(vErrors === null){
-vErrors = [err243];
-}
-else {
-vErrors.push(err243);
-}
-errors++;
-}
-var valid33 = _errs248 === errors;
-}
-else {
-var valid33 = true;
-}
-}
-}
-}
-}
-else {
-const err244 = {instancePath:instancePath+"/probe",schemaPath:"#/properties/probe/anyOf/1/type",keyword:"type",params:{type: "object"},message:"must be object"};
-if(vErrors === null){
-vErrors = [err244];
-}
-else {
-vErrors.push(err244);
-}
-errors++;
-}
-}
-var _valid4 = _errs243 === errors;
-valid32 = valid32 || _valid4;
-if(!valid32){
-const err245 = {instancePath:instancePath+"/probe",schemaPath:"#/properties/probe/anyOf",keyword:"anyOf",params:{},message:"must match a schema in anyOf"};
-if(vErrors === null){
-vErrors = [err245];
-}
-else {
-vErrors.push(err245);
-}
-errors++;
-validate20.errors = vErrors;
-return false;
-}
-else {
-errors = _errs240;
-if(vErrors !== null){
-if(_errs240){
-vErrors.length = _errs240;
-}
-else {
-vErrors = null;
-}
-}
-}
-var valid0 = _errs239 === errors;
-}
-else {
-var valid0 = true;
-}
-if(valid0){
-if(data.vote !== undefined && func0.call(data, "vote")){
-let data104 = data.vote;
-const _errs250 = errors;
+let data107 = data.probe;
 const _errs251 = errors;
-let valid34 = false;
 const _errs252 = errors;
-if(data104 !== null){
-const err246 = {instancePath:instancePath+"/vote",schemaPath:"#/properties/vote/anyOf/0/type",keyword:"type",params:{type: "null"},message:"must be null"};
-if(vErrors === null){
-vErrors = [err246];
-}
-else {
-vErrors.push(err246);
-}
-errors++;
-}
-var _valid5 = _errs252 === errors;
-valid34 = valid34 || _valid5;
-const _errs254 = errors;
-if(errors === _errs254){
-if(data104 && typeof data104 == "object" && !Array.isArray(data104)){
-let missing15;
-if((((((data104.token === undefined) || (!(func0.call(data104, "token")))) && (missing15 = "token")) || (((data104.idle === undefined) || (!(func0.call(data104, "idle")))) && (missing15 = "idle"))) || (((data104.ledger === undefined) || (!(func0.call(data104, "ledger")))) && (missing15 = "ledger"))) || (((data104.committed === undefined) || (!(func0.call(data104, "committed")))) && (missing15 = "committed"))){
-const err247 = {instancePath:instancePath+"/vote",schemaPath:"#/properties/vote/anyOf/1/required",keyword:"required",params:{missingProperty: missing15},message:"must have required property '"+missing15+"'"};
-if(vErrors === null){
-vErrors = [err247];
-}
-else {
-vErrors.push(err247);
-}
-errors++;
-}
-else {
-const _errs256 = errors;
-for(const key15 of Object.keys(data104)){
-if(!((((key15 === "token") || (key15 === "idle")) || (key15 === "ledger")) || (key15 === "committed"))){
-const err248 = {instancePath:instancePath+"/vote",schemaPath:"#/properties/vote/anyOf/1/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key15},message:"must NOT have additional properties"};
-if(vErrors === null){
-vErrors = [err248];
-}
-else {
-vErrors.push(err248);
-}
-errors++;
-break;
-}
-}
-if(_errs256 === errors){
-if(data104.token !== undefined && func0.call(data104, "token")){
-let data105 = data104.token;
-const _errs257 = errors;
-if(errors === _errs257){
-if(typeof data105 === "string"){
-if(!pattern7.test(data105)){
-const err249 = {instancePath:instancePath+"/vote/token",schemaPath:"#/properties/vote/anyOf/1/properties/token/pattern",keyword:"pattern",params:{pattern: "^[0-9a-f]{64}$"},message:"must match pattern \""+"^[0-9a-f]{64}$"+"\""};
-if(vErrors === null){
-vErrors = [err249];
-}
-else {
-vErrors.push(err249);
-}
-errors++;
-}
-}
-else {
-const err250 = {instancePath:instancePath+"/vote/token",schemaPath:"#/properties/vote/anyOf/1/properties/token/type",keyword:"type",params:{type: "string"},message:"must be string"};
-if(vErrors === null){
-vErrors = [err250];
-}
-else {
-vErrors.push(err250);
-}
-errors++;
-}
-}
-var valid35 = _errs257 === errors;
-}
-else {
-var valid35 = true;
-}
-if(valid35){
-if(data104.idle !== undefined && func0.call(data104, "idle")){
-const _errs259 = errors;
-if(typeof data104.idle !== "boolean"){
-const err251 = {instancePath:instancePath+"/vote/idle",schemaPath:"#/properties/vote/anyOf/1/properties/idle/type",keyword:"type",params:{type: "boolean"},message:"must be boolean"};
-if(vErrors === null){
-vErrors = [err251];
-}
-else {
-vErrors.push(err251);
-}
-errors++;
-}
-var valid35 = _errs259 === errors;
-}
-else {
-var valid35 = true;
-}
-if(valid35){
-if(data104.ledger !== undefined && func0.call(data104, "ledger")){
-let data107 = data104.ledger;
-const _errs261 = errors;
-if(errors === _errs261){
-if(typeof data107 === "string"){
-if(!pattern7.test(data107)){
-const err252 = {instancePath:instancePath+"/vote/ledger",schemaPath:"#/properties/vote/anyOf/1/properties/ledger/pattern",keyword:"pattern",params:{pattern: "^[0-9a-f]{64}$"},message:"must match pattern \""+"^[0-9a-f]{64}$"+"\""};
-if(vErrors === null){
-vErrors = [err252];
-}
-else {
-vErrors.push(err252);
-}
-errors++;
-}
-}
-else {
-const err253 = {instancePath:instancePath+"/vote/ledger",schemaPath:"#/properties/vote/anyOf/1/properties/ledger/type",keyword:"type",params:{type: "string"},message:"must be string"};
-if(vErrors === null){
-vErrors = [err253];
-}
-else {
-vErrors.push(err253);
-}
-errors++;
-}
-}
-var valid35 = _errs261 === errors;
-}
-else {
-var valid35 = true;
-}
-if(valid35){
-if(data104.committed !== undefined && func0.call(data104, "committed")){
-const _errs263 = errors;
-if(typeof data104.committed !== "boolean"){
-const err254 = {instancePath:instancePath+"/vote/committed",schemaPath:"#/properties/vote/anyOf/1/properties/committed/type",keyword:"type",params:{type: "boolean"},message:"must be boolean"};
-if(vErrors === null){
-vErrors = [err254];
-}
-else {
-vErrors.push(err254);
-}
-errors++;
-}
-var valid35 = _errs263 === errors;
-}
-else {
-var valid35 = true;
-}
-}
-}
-}
-}
-}
-}
-else {
-const err255 = {instancePath:instancePath+"/vote",schemaPath:"#/properties/vote/anyOf/1/type",keyword:"type",params:{type: "object"},message:"must be object"};
+let valid32 = false;
+const _errs253 = errors;
+if(data107 !== null){
+const err255 = {instancePath:instancePath+"/probe",schemaPath:"#/properties/probe/anyOf/0/type",keyword:"type",params:{type: "null"},message:"must be null"};
 if(vErrors === null){
 vErrors = [err255];
 }
@@ -4755,11 +4751,14 @@ vErrors.push(err255);
 }
 errors++;
 }
-}
-var _valid5 = _errs254 === errors;
-valid34 = valid34 || _valid5;
-if(!valid34){
-const err256 = {instancePath:instancePath+"/vote",schemaPath:"#/properties/vote/anyOf",keyword:"anyOf",params:{},message:"must match a schema in anyOf"};
+var _valid4 = _errs253 === errors;
+valid32 = valid32 || _valid4;
+const _errs255 = errors;
+if(errors === _errs255){
+if(data107 && typeof data107 == "object" && !Array.isArray(data107)){
+let missing14;
+if((((data107.token === undefined) || (!(func0.call(data107, "token")))) && (missing14 = "token")) || (((data107.verdict === undefined) || (!(func0.call(data107, "verdict")))) && (missing14 = "verdict"))){
+const err256 = {instancePath:instancePath+"/probe",schemaPath:"#/properties/probe/anyOf/1/required",keyword:"required",params:{missingProperty: missing14},message:"must have required property '"+missing14+"'"};
 if(vErrors === null){
 vErrors = [err256];
 }
@@ -4767,34 +4766,12 @@ else {
 vErrors.push(err256);
 }
 errors++;
-validate20.errors = vErrors;
-return false;
 }
 else {
-errors = _errs251;
-if(vErrors !== null){
-if(_errs251){
-vErrors.length = _errs251;
-}
-else {
-vErrors = null;
-}
-}
-}
-var valid0 = _errs250 === errors;
-}
-else {
-var valid0 = true;
-}
-if(valid0){
-if(data.renewal !== undefined && func0.call(data, "renewal")){
-let data109 = data.renewal;
-const _errs265 = errors;
-const _errs266 = errors;
-let valid36 = false;
-const _errs267 = errors;
-if(data109 !== null){
-const err257 = {instancePath:instancePath+"/renewal",schemaPath:"#/properties/renewal/anyOf/0/type",keyword:"type",params:{type: "null"},message:"must be null"};
+const _errs257 = errors;
+for(const key14 of Object.keys(data107)){
+if(!((key14 === "token") || (key14 === "verdict"))){
+const err257 = {instancePath:instancePath+"/probe",schemaPath:"#/properties/probe/anyOf/1/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key14},message:"must NOT have additional properties"};
 if(vErrors === null){
 vErrors = [err257];
 }
@@ -4802,12 +4779,17 @@ else {
 vErrors.push(err257);
 }
 errors++;
+break;
 }
-var _valid6 = _errs267 === errors;
-valid36 = valid36 || _valid6;
-const _errs269 = errors;
-if(!(data109 && typeof data109 == "object" && !Array.isArray(data109))){
-const err258 = {instancePath:instancePath+"/renewal",schemaPath:"#/properties/renewal/anyOf/1/type",keyword:"type",params:{type: "object"},message:"must be object"};
+}
+if(_errs257 === errors){
+if(data107.token !== undefined && func0.call(data107, "token")){
+let data108 = data107.token;
+const _errs258 = errors;
+if(errors === _errs258){
+if(typeof data108 === "string"){
+if(!pattern7.test(data108)){
+const err258 = {instancePath:instancePath+"/probe/token",schemaPath:"#/properties/probe/anyOf/1/properties/token/pattern",keyword:"pattern",params:{pattern: "^[0-9a-f]{64}$"},message:"must match pattern \""+"^[0-9a-f]{64}$"+"\""};
 if(vErrors === null){
 vErrors = [err258];
 }
@@ -4816,10 +4798,9 @@ vErrors.push(err258);
 }
 errors++;
 }
-var _valid6 = _errs269 === errors;
-valid36 = valid36 || _valid6;
-if(!valid36){
-const err259 = {instancePath:instancePath+"/renewal",schemaPath:"#/properties/renewal/anyOf",keyword:"anyOf",params:{},message:"must match a schema in anyOf"};
+}
+else {
+const err259 = {instancePath:instancePath+"/probe/token",schemaPath:"#/properties/probe/anyOf/1/properties/token/type",keyword:"type",params:{type: "string"},message:"must be string"};
 if(vErrors === null){
 vErrors = [err259];
 }
@@ -4827,34 +4808,19 @@ else {
 vErrors.push(err259);
 }
 errors++;
-validate20.errors = vErrors;
-return false;
+}
+}
+var valid33 = _errs258 === errors;
 }
 else {
-errors = _errs266;
-if(vErrors !== null){
-if(_errs266){
-vErrors.length = _errs266;
+var valid33 = true;
 }
-else {
-vErrors = null;
-}
-}
-}
-var valid0 = _errs265 === errors;
-}
-else {
-var valid0 = true;
-}
-if(valid0){
-if(data.stop !== undefined && func0.call(data, "stop")){
-let data110 = data.stop;
-const _errs272 = errors;
-const _errs273 = errors;
-let valid37 = false;
-const _errs274 = errors;
-if(data110 !== null){
-const err260 = {instancePath:instancePath+"/stop",schemaPath:"#/properties/stop/anyOf/0/type",keyword:"type",params:{type: "null"},message:"must be null"};
+if(valid33){
+if(data107.verdict !== undefined && func0.call(data107, "verdict")){
+let data109 = data107.verdict;
+const _errs260 = errors;
+if(typeof data109 !== "string"){
+const err260 = {instancePath:instancePath+"/probe/verdict",schemaPath:"#/properties/probe/anyOf/1/properties/verdict/type",keyword:"type",params:{type: "string"},message:"must be string"};
 if(vErrors === null){
 vErrors = [err260];
 }
@@ -4863,14 +4829,8 @@ vErrors.push(err260);
 }
 errors++;
 }
-var _valid7 = _errs274 === errors;
-valid37 = valid37 || _valid7;
-const _errs276 = errors;
-if(errors === _errs276){
-if(data110 && typeof data110 == "object" && !Array.isArray(data110)){
-let missing16;
-if(((data110.kind === undefined) || (!(func0.call(data110, "kind")))) && (missing16 = "kind")){
-const err261 = {instancePath:instancePath+"/stop",schemaPath:"#/properties/stop/anyOf/1/required",keyword:"required",params:{missingProperty: missing16},message:"must have required property '"+missing16+"'"};
+if(!(((data109 === "prepare") || (data109 === "commit")) || (data109 === "abort"))){
+const err261 = {instancePath:instancePath+"/probe/verdict",schemaPath:"#/properties/probe/anyOf/1/properties/verdict/enum",keyword:"enum",params:{allowedValues: schema31.properties.probe.anyOf[1].properties.verdict.enum},message:"must be equal to one of the allowed values"};
 if(vErrors === null){
 vErrors = [err261];
 }
@@ -4879,11 +4839,17 @@ vErrors.push(err261);
 }
 errors++;
 }
+var valid33 = _errs260 === errors;
+}
 else {
-const _errs278 = errors;
-for(const key16 of Object.keys(data110)){
-if(!(key16 === "kind")){
-const err262 = {instancePath:instancePath+"/stop",schemaPath:"#/properties/stop/anyOf/1/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key16},message:"must NOT have additional properties"};
+var valid33 = true;
+}
+}
+}
+}
+}
+else {
+const err262 = {instancePath:instancePath+"/probe",schemaPath:"#/properties/probe/anyOf/1/type",keyword:"type",params:{type: "object"},message:"must be object"};
 if(vErrors === null){
 vErrors = [err262];
 }
@@ -4891,14 +4857,12 @@ else {
 vErrors.push(err262);
 }
 errors++;
-break;
 }
 }
-if(_errs278 === errors){
-if(data110.kind !== undefined && func0.call(data110, "kind")){
-let data111 = data110.kind;
-if(typeof data111 !== "string"){
-const err263 = {instancePath:instancePath+"/stop/kind",schemaPath:"#/properties/stop/anyOf/1/properties/kind/type",keyword:"type",params:{type: "string"},message:"must be string"};
+var _valid4 = _errs255 === errors;
+valid32 = valid32 || _valid4;
+if(!valid32){
+const err263 = {instancePath:instancePath+"/probe",schemaPath:"#/properties/probe/anyOf",keyword:"anyOf",params:{},message:"must match a schema in anyOf"};
 if(vErrors === null){
 vErrors = [err263];
 }
@@ -4906,9 +4870,34 @@ else {
 vErrors.push(err263);
 }
 errors++;
+validate20.errors = vErrors;
+return false;
 }
-if(!((data111 === "drain") || (data111 === "now"))){
-const err264 = {instancePath:instancePath+"/stop/kind",schemaPath:"#/properties/stop/anyOf/1/properties/kind/enum",keyword:"enum",params:{allowedValues: schema31.properties.stop.anyOf[1].properties.kind.enum},message:"must be equal to one of the allowed values"};
+else {
+errors = _errs252;
+if(vErrors !== null){
+if(_errs252){
+vErrors.length = _errs252;
+}
+else {
+vErrors = null;
+}
+}
+}
+var valid0 = _errs251 === errors;
+}
+else {
+var valid0 = true;
+}
+if(valid0){
+if(data.vote !== undefined && func0.call(data, "vote")){
+let data110 = data.vote;
+const _errs262 = errors;
+const _errs263 = errors;
+let valid34 = false;
+const _errs264 = errors;
+if(data110 !== null){
+const err264 = {instancePath:instancePath+"/vote",schemaPath:"#/properties/vote/anyOf/0/type",keyword:"type",params:{type: "null"},message:"must be null"};
 if(vErrors === null){
 vErrors = [err264];
 }
@@ -4917,12 +4906,14 @@ vErrors.push(err264);
 }
 errors++;
 }
-}
-}
-}
-}
-else {
-const err265 = {instancePath:instancePath+"/stop",schemaPath:"#/properties/stop/anyOf/1/type",keyword:"type",params:{type: "object"},message:"must be object"};
+var _valid5 = _errs264 === errors;
+valid34 = valid34 || _valid5;
+const _errs266 = errors;
+if(errors === _errs266){
+if(data110 && typeof data110 == "object" && !Array.isArray(data110)){
+let missing15;
+if((((((data110.token === undefined) || (!(func0.call(data110, "token")))) && (missing15 = "token")) || (((data110.idle === undefined) || (!(func0.call(data110, "idle")))) && (missing15 = "idle"))) || (((data110.ledger === undefined) || (!(func0.call(data110, "ledger")))) && (missing15 = "ledger"))) || (((data110.committed === undefined) || (!(func0.call(data110, "committed")))) && (missing15 = "committed"))){
+const err265 = {instancePath:instancePath+"/vote",schemaPath:"#/properties/vote/anyOf/1/required",keyword:"required",params:{missingProperty: missing15},message:"must have required property '"+missing15+"'"};
 if(vErrors === null){
 vErrors = [err265];
 }
@@ -4931,11 +4922,11 @@ vErrors.push(err265);
 }
 errors++;
 }
-}
-var _valid7 = _errs276 === errors;
-valid37 = valid37 || _valid7;
-if(!valid37){
-const err266 = {instancePath:instancePath+"/stop",schemaPath:"#/properties/stop/anyOf",keyword:"anyOf",params:{},message:"must match a schema in anyOf"};
+else {
+const _errs268 = errors;
+for(const key15 of Object.keys(data110)){
+if(!((((key15 === "token") || (key15 === "idle")) || (key15 === "ledger")) || (key15 === "committed"))){
+const err266 = {instancePath:instancePath+"/vote",schemaPath:"#/properties/vote/anyOf/1/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key15},message:"must NOT have additional properties"};
 if(vErrors === null){
 vErrors = [err266];
 }
@@ -4943,34 +4934,17 @@ else {
 vErrors.push(err266);
 }
 errors++;
-validate20.errors = vErrors;
-return false;
-}
-else {
-errors = _errs273;
-if(vErrors !== null){
-if(_errs273){
-vErrors.length = _errs273;
-}
-else {
-vErrors = null;
+break;
 }
 }
-}
-var valid0 = _errs272 === errors;
-}
-else {
-var valid0 = true;
-}
-if(valid0){
-if(data.failure !== undefined && func0.call(data, "failure")){
-let data112 = data.failure;
-const _errs281 = errors;
-const _errs282 = errors;
-let valid39 = false;
-const _errs283 = errors;
-if(data112 !== null){
-const err267 = {instancePath:instancePath+"/failure",schemaPath:"#/properties/failure/anyOf/0/type",keyword:"type",params:{type: "null"},message:"must be null"};
+if(_errs268 === errors){
+if(data110.token !== undefined && func0.call(data110, "token")){
+let data111 = data110.token;
+const _errs269 = errors;
+if(errors === _errs269){
+if(typeof data111 === "string"){
+if(!pattern7.test(data111)){
+const err267 = {instancePath:instancePath+"/vote/token",schemaPath:"#/properties/vote/anyOf/1/properties/token/pattern",keyword:"pattern",params:{pattern: "^[0-9a-f]{64}$"},message:"must match pattern \""+"^[0-9a-f]{64}$"+"\""};
 if(vErrors === null){
 vErrors = [err267];
 }
@@ -4979,14 +4953,9 @@ vErrors.push(err267);
 }
 errors++;
 }
-var _valid8 = _errs283 === errors;
-valid39 = valid39 || _valid8;
-const _errs285 = errors;
-if(errors === _errs285){
-if(data112 && typeof data112 == "object" && !Array.isArray(data112)){
-let missing17;
-if(((((data112.failedGeneration === undefined) || (!(func0.call(data112, "failedGeneration")))) && (missing17 = "failedGeneration")) || (((data112.code === undefined) || (!(func0.call(data112, "code")))) && (missing17 = "code"))) || (((data112.text === undefined) || (!(func0.call(data112, "text")))) && (missing17 = "text"))){
-const err268 = {instancePath:instancePath+"/failure",schemaPath:"#/properties/failure/anyOf/1/required",keyword:"required",params:{missingProperty: missing17},message:"must have required property '"+missing17+"'"};
+}
+else {
+const err268 = {instancePath:instancePath+"/vote/token",schemaPath:"#/properties/vote/anyOf/1/properties/token/type",keyword:"type",params:{type: "string"},message:"must be string"};
 if(vErrors === null){
 vErrors = [err268];
 }
@@ -4995,11 +4964,17 @@ vErrors.push(err268);
 }
 errors++;
 }
+}
+var valid35 = _errs269 === errors;
+}
 else {
-const _errs287 = errors;
-for(const key17 of Object.keys(data112)){
-if(!(((key17 === "failedGeneration") || (key17 === "code")) || (key17 === "text"))){
-const err269 = {instancePath:instancePath+"/failure",schemaPath:"#/properties/failure/anyOf/1/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key17},message:"must NOT have additional properties"};
+var valid35 = true;
+}
+if(valid35){
+if(data110.idle !== undefined && func0.call(data110, "idle")){
+const _errs271 = errors;
+if(typeof data110.idle !== "boolean"){
+const err269 = {instancePath:instancePath+"/vote/idle",schemaPath:"#/properties/vote/anyOf/1/properties/idle/type",keyword:"type",params:{type: "boolean"},message:"must be boolean"};
 if(vErrors === null){
 vErrors = [err269];
 }
@@ -5007,17 +4982,20 @@ else {
 vErrors.push(err269);
 }
 errors++;
-break;
 }
+var valid35 = _errs271 === errors;
 }
-if(_errs287 === errors){
-if(data112.failedGeneration !== undefined && func0.call(data112, "failedGeneration")){
-let data113 = data112.failedGeneration;
-const _errs288 = errors;
-if(errors === _errs288){
+else {
+var valid35 = true;
+}
+if(valid35){
+if(data110.ledger !== undefined && func0.call(data110, "ledger")){
+let data113 = data110.ledger;
+const _errs273 = errors;
+if(errors === _errs273){
 if(typeof data113 === "string"){
-if(!pattern28.test(data113)){
-const err270 = {instancePath:instancePath+"/failure/failedGeneration",schemaPath:"#/properties/failure/anyOf/1/properties/failedGeneration/pattern",keyword:"pattern",params:{pattern: "^(0|[1-9][0-9]{0,18})$"},message:"must match pattern \""+"^(0|[1-9][0-9]{0,18})$"+"\""};
+if(!pattern7.test(data113)){
+const err270 = {instancePath:instancePath+"/vote/ledger",schemaPath:"#/properties/vote/anyOf/1/properties/ledger/pattern",keyword:"pattern",params:{pattern: "^[0-9a-f]{64}$"},message:"must match pattern \""+"^[0-9a-f]{64}$"+"\""};
 if(vErrors === null){
 vErrors = [err270];
 }
@@ -5028,7 +5006,7 @@ errors++;
 }
 }
 else {
-const err271 = {instancePath:instancePath+"/failure/failedGeneration",schemaPath:"#/properties/failure/anyOf/1/properties/failedGeneration/type",keyword:"type",params:{type: "string"},message:"must be string"};
+const err271 = {instancePath:instancePath+"/vote/ledger",schemaPath:"#/properties/vote/anyOf/1/properties/ledger/type",keyword:"type",params:{type: "string"},message:"must be string"};
 if(vErrors === null){
 vErrors = [err271];
 }
@@ -5038,19 +5016,16 @@ vErrors.push(err271);
 errors++;
 }
 }
-var valid40 = _errs288 === errors;
+var valid35 = _errs273 === errors;
 }
 else {
-var valid40 = true;
+var valid35 = true;
 }
-if(valid40){
-if(data112.code !== undefined && func0.call(data112, "code")){
-let data114 = data112.code;
-const _errs290 = errors;
-if(errors === _errs290){
-if(typeof data114 === "string"){
-if(!pattern29.test(data114)){
-const err272 = {instancePath:instancePath+"/failure/code",schemaPath:"#/properties/failure/anyOf/1/properties/code/pattern",keyword:"pattern",params:{pattern: "^E_[A-Z_]{1,40}$"},message:"must match pattern \""+"^E_[A-Z_]{1,40}$"+"\""};
+if(valid35){
+if(data110.committed !== undefined && func0.call(data110, "committed")){
+const _errs275 = errors;
+if(typeof data110.committed !== "boolean"){
+const err272 = {instancePath:instancePath+"/vote/committed",schemaPath:"#/properties/vote/anyOf/1/properties/committed/type",keyword:"type",params:{type: "boolean"},message:"must be boolean"};
 if(vErrors === null){
 vErrors = [err272];
 }
@@ -5059,9 +5034,19 @@ vErrors.push(err272);
 }
 errors++;
 }
+var valid35 = _errs275 === errors;
 }
 else {
-const err273 = {instancePath:instancePath+"/failure/code",schemaPath:"#/properties/failure/anyOf/1/properties/code/type",keyword:"type",params:{type: "string"},message:"must be string"};
+var valid35 = true;
+}
+}
+}
+}
+}
+}
+}
+else {
+const err273 = {instancePath:instancePath+"/vote",schemaPath:"#/properties/vote/anyOf/1/type",keyword:"type",params:{type: "object"},message:"must be object"};
 if(vErrors === null){
 vErrors = [err273];
 }
@@ -5071,19 +5056,10 @@ vErrors.push(err273);
 errors++;
 }
 }
-var valid40 = _errs290 === errors;
-}
-else {
-var valid40 = true;
-}
-if(valid40){
-if(data112.text !== undefined && func0.call(data112, "text")){
-let data115 = data112.text;
-const _errs292 = errors;
-if(errors === _errs292){
-if(typeof data115 === "string"){
-if(!pattern12.test(data115)){
-const err274 = {instancePath:instancePath+"/failure/text",schemaPath:"#/properties/failure/anyOf/1/properties/text/pattern",keyword:"pattern",params:{pattern: "^[^\\u0000]{0,512}$"},message:"must match pattern \""+"^[^\\u0000]{0,512}$"+"\""};
+var _valid5 = _errs266 === errors;
+valid34 = valid34 || _valid5;
+if(!valid34){
+const err274 = {instancePath:instancePath+"/vote",schemaPath:"#/properties/vote/anyOf",keyword:"anyOf",params:{},message:"must match a schema in anyOf"};
 if(vErrors === null){
 vErrors = [err274];
 }
@@ -5091,10 +5067,34 @@ else {
 vErrors.push(err274);
 }
 errors++;
-}
+validate20.errors = vErrors;
+return false;
 }
 else {
-const err275 = {instancePath:instancePath+"/failure/text",schemaPath:"#/properties/failure/anyOf/1/properties/text/type",keyword:"type",params:{type: "string"},message:"must be string"};
+errors = _errs263;
+if(vErrors !== null){
+if(_errs263){
+vErrors.length = _errs263;
+}
+else {
+vErrors = null;
+}
+}
+}
+var valid0 = _errs262 === errors;
+}
+else {
+var valid0 = true;
+}
+if(valid0){
+if(data.renewal !== undefined && func0.call(data, "renewal")){
+let data115 = data.renewal;
+const _errs277 = errors;
+const _errs278 = errors;
+let valid36 = false;
+const _errs279 = errors;
+if(data115 !== null){
+const err275 = {instancePath:instancePath+"/renewal",schemaPath:"#/properties/renewal/anyOf/0/type",keyword:"type",params:{type: "null"},message:"must be null"};
 if(vErrors === null){
 vErrors = [err275];
 }
@@ -5103,19 +5103,11 @@ vErrors.push(err275);
 }
 errors++;
 }
-}
-var valid40 = _errs292 === errors;
-}
-else {
-var valid40 = true;
-}
-}
-}
-}
-}
-}
-else {
-const err276 = {instancePath:instancePath+"/failure",schemaPath:"#/properties/failure/anyOf/1/type",keyword:"type",params:{type: "object"},message:"must be object"};
+var _valid6 = _errs279 === errors;
+valid36 = valid36 || _valid6;
+const _errs281 = errors;
+if(!(data115 && typeof data115 == "object" && !Array.isArray(data115))){
+const err276 = {instancePath:instancePath+"/renewal",schemaPath:"#/properties/renewal/anyOf/1/type",keyword:"type",params:{type: "object"},message:"must be object"};
 if(vErrors === null){
 vErrors = [err276];
 }
@@ -5124,11 +5116,10 @@ vErrors.push(err276);
 }
 errors++;
 }
-}
-var _valid8 = _errs285 === errors;
-valid39 = valid39 || _valid8;
-if(!valid39){
-const err277 = {instancePath:instancePath+"/failure",schemaPath:"#/properties/failure/anyOf",keyword:"anyOf",params:{},message:"must match a schema in anyOf"};
+var _valid6 = _errs281 === errors;
+valid36 = valid36 || _valid6;
+if(!valid36){
+const err277 = {instancePath:instancePath+"/renewal",schemaPath:"#/properties/renewal/anyOf",keyword:"anyOf",params:{},message:"must match a schema in anyOf"};
 if(vErrors === null){
 vErrors = [err277];
 }
@@ -5140,71 +5131,380 @@ validate20.errors = vErrors;
 return false;
 }
 else {
-errors = _errs282;
+errors = _errs278;
 if(vErrors !== null){
-if(_errs282){
-vErrors.length = _errs282;
+if(_errs278){
+vErrors.length = _errs278;
 }
 else {
 vErrors = null;
 }
 }
 }
-var valid0 = _errs281 === errors;
+var valid0 = _errs277 === errors;
+}
+else {
+var valid0 = true;
+}
+if(valid0){
+if(data.stop !== undefined && func0.call(data, "stop")){
+let data116 = data.stop;
+const _errs284 = errors;
+const _errs285 = errors;
+let valid37 = false;
+const _errs286 = errors;
+if(data116 !== null){
+const err278 = {instancePath:instancePath+"/stop",schemaPath:"#/properties/stop/anyOf/0/type",keyword:"type",params:{type: "null"},message:"must be null"};
+if(vErrors === null){
+vErrors = [err278];
+}
+else {
+vErrors.push(err278);
+}
+errors++;
+}
+var _valid7 = _errs286 === errors;
+valid37 = valid37 || _valid7;
+const _errs288 = errors;
+if(errors === _errs288){
+if(data116 && typeof data116 == "object" && !Array.isArray(data116)){
+let missing16;
+if(((data116.kind === undefined) || (!(func0.call(data116, "kind")))) && (missing16 = "kind")){
+const err279 = {instancePath:instancePath+"/stop",schemaPath:"#/properties/stop/anyOf/1/required",keyword:"required",params:{missingProperty: missing16},message:"must have required property '"+missing16+"'"};
+if(vErrors === null){
+vErrors = [err279];
+}
+else {
+vErrors.push(err279);
+}
+errors++;
+}
+else {
+const _errs290 = errors;
+for(const key16 of Object.keys(data116)){
+if(!(key16 === "kind")){
+const err280 = {instancePath:instancePath+"/stop",schemaPath:"#/properties/stop/anyOf/1/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key16},message:"must NOT have additional properties"};
+if(vErrors === null){
+vErrors = [err280];
+}
+else {
+vErrors.push(err280);
+}
+errors++;
+break;
+}
+}
+if(_errs290 === errors){
+if(data116.kind !== undefined && func0.call(data116, "kind")){
+let data117 = data116.kind;
+if(typeof data117 !== "string"){
+const err281 = {instancePath:instancePath+"/stop/kind",schemaPath:"#/properties/stop/anyOf/1/properties/kind/type",keyword:"type",params:{type: "string"},message:"must be string"};
+if(vErrors === null){
+vErrors = [err281];
+}
+else {
+vErrors.push(err281);
+}
+errors++;
+}
+if(!((data117 === "drain") || (data117 === "now"))){
+const err282 = {instancePath:instancePath+"/stop/kind",schemaPath:"#/properties/stop/anyOf/1/properties/kind/enum",keyword:"enum",params:{allowedValues: schema31.properties.stop.anyOf[1].properties.kind.enum},message:"must be equal to one of the allowed values"};
+if(vErrors === null){
+vErrors = [err282];
+}
+else {
+vErrors.push(err282);
+}
+errors++;
+}
+}
+}
+}
+}
+else {
+const err283 = {instancePath:instancePath+"/stop",schemaPath:"#/properties/stop/anyOf/1/type",keyword:"type",params:{type: "object"},message:"must be object"};
+if(vErrors === null){
+vErrors = [err283];
+}
+else {
+vErrors.push(err283);
+}
+errors++;
+}
+}
+var _valid7 = _errs288 === errors;
+valid37 = valid37 || _valid7;
+if(!valid37){
+const err284 = {instancePath:instancePath+"/stop",schemaPath:"#/properties/stop/anyOf",keyword:"anyOf",params:{},message:"must match a schema in anyOf"};
+if(vErrors === null){
+vErrors = [err284];
+}
+else {
+vErrors.push(err284);
+}
+errors++;
+validate20.errors = vErrors;
+return false;
+}
+else {
+errors = _errs285;
+if(vErrors !== null){
+if(_errs285){
+vErrors.length = _errs285;
+}
+else {
+vErrors = null;
+}
+}
+}
+var valid0 = _errs284 === errors;
+}
+else {
+var valid0 = true;
+}
+if(valid0){
+if(data.failure !== undefined && func0.call(data, "failure")){
+let data118 = data.failure;
+const _errs293 = errors;
+const _errs294 = errors;
+let valid39 = false;
+const _errs295 = errors;
+if(data118 !== null){
+const err285 = {instancePath:instancePath+"/failure",schemaPath:"#/properties/failure/anyOf/0/type",keyword:"type",params:{type: "null"},message:"must be null"};
+if(vErrors === null){
+vErrors = [err285];
+}
+else {
+vErrors.push(err285);
+}
+errors++;
+}
+var _valid8 = _errs295 === errors;
+valid39 = valid39 || _valid8;
+const _errs297 = errors;
+if(errors === _errs297){
+if(data118 && typeof data118 == "object" && !Array.isArray(data118)){
+let missing17;
+if(((((data118.failedGeneration === undefined) || (!(func0.call(data118, "failedGeneration")))) && (missing17 = "failedGeneration")) || (((data118.code === undefined) || (!(func0.call(data118, "code")))) && (missing17 = "code"))) || (((data118.text === undefined) || (!(func0.call(data118, "text")))) && (missing17 = "text"))){
+const err286 = {instancePath:instancePath+"/failure",schemaPath:"#/properties/failure/anyOf/1/required",keyword:"required",params:{missingProperty: missing17},message:"must have required property '"+missing17+"'"};
+if(vErrors === null){
+vErrors = [err286];
+}
+else {
+vErrors.push(err286);
+}
+errors++;
+}
+else {
+const _errs299 = errors;
+for(const key17 of Object.keys(data118)){
+if(!(((key17 === "failedGeneration") || (key17 === "code")) || (key17 === "text"))){
+const err287 = {instancePath:instancePath+"/failure",schemaPath:"#/properties/failure/anyOf/1/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key17},message:"must NOT have additional properties"};
+if(vErrors === null){
+vErrors = [err287];
+}
+else {
+vErrors.push(err287);
+}
+errors++;
+break;
+}
+}
+if(_errs299 === errors){
+if(data118.failedGeneration !== undefined && func0.call(data118, "failedGeneration")){
+let data119 = data118.failedGeneration;
+const _errs300 = errors;
+if(errors === _errs300){
+if(typeof data119 === "string"){
+if(!pattern28.test(data119)){
+const err288 = {instancePath:instancePath+"/failure/failedGeneration",schemaPath:"#/properties/failure/anyOf/1/properties/failedGeneration/pattern",keyword:"pattern",params:{pattern: "^(0|[1-9][0-9]{0,18})$"},message:"must match pattern \""+"^(0|[1-9][0-9]{0,18})$"+"\""};
+if(vErrors === null){
+vErrors = [err288];
+}
+else {
+vErrors.push(err288);
+}
+errors++;
+}
+}
+else {
+const err289 = {instancePath:instancePath+"/failure/failedGeneration",schemaPath:"#/properties/failure/anyOf/1/properties/failedGeneration/type",keyword:"type",params:{type: "string"},message:"must be string"};
+if(vErrors === null){
+vErrors = [err289];
+}
+else {
+vErrors.push(err289);
+}
+errors++;
+}
+}
+var valid40 = _errs300 === errors;
+}
+else {
+var valid40 = true;
+}
+if(valid40){
+if(data118.code !== undefined && func0.call(data118, "code")){
+let data120 = data118.code;
+const _errs302 = errors;
+if(errors === _errs302){
+if(typeof data120 === "string"){
+if(!pattern29.test(data120)){
+const err290 = {instancePath:instancePath+"/failure/code",schemaPath:"#/properties/failure/anyOf/1/properties/code/pattern",keyword:"pattern",params:{pattern: "^E_[A-Z_]{1,40}$"},message:"must match pattern \""+"^E_[A-Z_]{1,40}$"+"\""};
+if(vErrors === null){
+vErrors = [err290];
+}
+else {
+vErrors.push(err290);
+}
+errors++;
+}
+}
+else {
+const err291 = {instancePath:instancePath+"/failure/code",schemaPath:"#/properties/failure/anyOf/1/properties/code/type",keyword:"type",params:{type: "string"},message:"must be string"};
+if(vErrors === null){
+vErrors = [err291];
+}
+else {
+vErrors.push(err291);
+}
+errors++;
+}
+}
+var valid40 = _errs302 === errors;
+}
+else {
+var valid40 = true;
+}
+if(valid40){
+if(data118.text !== undefined && func0.call(data118, "text")){
+let data121 = data118.text;
+const _errs304 = errors;
+if(errors === _errs304){
+if(typeof data121 === "string"){
+if(!pattern12.test(data121)){
+const err292 = {instancePath:instancePath+"/failure/text",schemaPath:"#/properties/failure/anyOf/1/properties/text/pattern",keyword:"pattern",params:{pattern: "^[^\\u0000]{0,512}$"},message:"must match pattern \""+"^[^\\u0000]{0,512}$"+"\""};
+if(vErrors === null){
+vErrors = [err292];
+}
+else {
+vErrors.push(err292);
+}
+errors++;
+}
+}
+else {
+const err293 = {instancePath:instancePath+"/failure/text",schemaPath:"#/properties/failure/anyOf/1/properties/text/type",keyword:"type",params:{type: "string"},message:"must be string"};
+if(vErrors === null){
+vErrors = [err293];
+}
+else {
+vErrors.push(err293);
+}
+errors++;
+}
+}
+var valid40 = _errs304 === errors;
+}
+else {
+var valid40 = true;
+}
+}
+}
+}
+}
+}
+else {
+const err294 = {instancePath:instancePath+"/failure",schemaPath:"#/properties/failure/anyOf/1/type",keyword:"type",params:{type: "object"},message:"must be object"};
+if(vErrors === null){
+vErrors = [err294];
+}
+else {
+vErrors.push(err294);
+}
+errors++;
+}
+}
+var _valid8 = _errs297 === errors;
+valid39 = valid39 || _valid8;
+if(!valid39){
+const err295 = {instancePath:instancePath+"/failure",schemaPath:"#/properties/failure/anyOf",keyword:"anyOf",params:{},message:"must match a schema in anyOf"};
+if(vErrors === null){
+vErrors = [err295];
+}
+else {
+vErrors.push(err295);
+}
+errors++;
+validate20.errors = vErrors;
+return false;
+}
+else {
+errors = _errs294;
+if(vErrors !== null){
+if(_errs294){
+vErrors.length = _errs294;
+}
+else {
+vErrors = null;
+}
+}
+}
+var valid0 = _errs293 === errors;
 }
 else {
 var valid0 = true;
 }
 if(valid0){
 if(data.carrier !== undefined && func0.call(data, "carrier")){
-let data116 = data.carrier;
-const _errs294 = errors;
-if(errors === _errs294){
-if(data116 && typeof data116 == "object" && !Array.isArray(data116)){
+let data122 = data.carrier;
+const _errs306 = errors;
+if(errors === _errs306){
+if(data122 && typeof data122 == "object" && !Array.isArray(data122)){
 let missing18;
-if((((data116.uses === undefined) || (!(func0.call(data116, "uses")))) && (missing18 = "uses")) || (((data116.sees === undefined) || (!(func0.call(data116, "sees")))) && (missing18 = "sees"))){
+if((((data122.uses === undefined) || (!(func0.call(data122, "uses")))) && (missing18 = "uses")) || (((data122.sees === undefined) || (!(func0.call(data122, "sees")))) && (missing18 = "sees"))){
 validate20.errors = [{instancePath:instancePath+"/carrier",schemaPath:"#/properties/carrier/required",keyword:"required",params:{missingProperty: missing18},message:"must have required property '"+missing18+"'"}];
 return false;
 }
 else {
-const _errs296 = errors;
-for(const key18 of Object.keys(data116)){
+const _errs308 = errors;
+for(const key18 of Object.keys(data122)){
 if(!((key18 === "uses") || (key18 === "sees"))){
 validate20.errors = [{instancePath:instancePath+"/carrier",schemaPath:"#/properties/carrier/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key18},message:"must NOT have additional properties"}];
 return false;
 break;
 }
 }
-if(_errs296 === errors){
-if(data116.uses !== undefined && func0.call(data116, "uses")){
-let data117 = data116.uses;
-const _errs297 = errors;
-if(typeof data117 !== "string"){
+if(_errs308 === errors){
+if(data122.uses !== undefined && func0.call(data122, "uses")){
+let data123 = data122.uses;
+const _errs309 = errors;
+if(typeof data123 !== "string"){
 validate20.errors = [{instancePath:instancePath+"/carrier/uses",schemaPath:"#/properties/carrier/properties/uses/type",keyword:"type",params:{type: "string"},message:"must be string"}];
 return false;
 }
-if(!(((data117 === "in-place") || (data117 === "both")) || (data117 === "fresh-name"))){
+if(!(((data123 === "in-place") || (data123 === "both")) || (data123 === "fresh-name"))){
 validate20.errors = [{instancePath:instancePath+"/carrier/uses",schemaPath:"#/properties/carrier/properties/uses/enum",keyword:"enum",params:{allowedValues: schema31.properties.carrier.properties.uses.enum},message:"must be equal to one of the allowed values"}];
 return false;
 }
-var valid41 = _errs297 === errors;
+var valid41 = _errs309 === errors;
 }
 else {
 var valid41 = true;
 }
 if(valid41){
-if(data116.sees !== undefined && func0.call(data116, "sees")){
-let data118 = data116.sees;
-const _errs299 = errors;
-if(typeof data118 !== "string"){
+if(data122.sees !== undefined && func0.call(data122, "sees")){
+let data124 = data122.sees;
+const _errs311 = errors;
+if(typeof data124 !== "string"){
 validate20.errors = [{instancePath:instancePath+"/carrier/sees",schemaPath:"#/properties/carrier/properties/sees/type",keyword:"type",params:{type: "string"},message:"must be string"}];
 return false;
 }
-if(!((((data118 === "unknown") || (data118 === "either")) || (data118 === "in-place")) || (data118 === "fresh-name"))){
+if(!((((data124 === "unknown") || (data124 === "either")) || (data124 === "in-place")) || (data124 === "fresh-name"))){
 validate20.errors = [{instancePath:instancePath+"/carrier/sees",schemaPath:"#/properties/carrier/properties/sees/enum",keyword:"enum",params:{allowedValues: schema31.properties.carrier.properties.sees.enum},message:"must be equal to one of the allowed values"}];
 return false;
 }
-var valid41 = _errs299 === errors;
+var valid41 = _errs311 === errors;
 }
 else {
 var valid41 = true;
@@ -5218,26 +5518,26 @@ validate20.errors = [{instancePath:instancePath+"/carrier",schemaPath:"#/propert
 return false;
 }
 }
-var valid0 = _errs294 === errors;
+var valid0 = _errs306 === errors;
 }
 else {
 var valid0 = true;
 }
 if(valid0){
 if(data.calls !== undefined && func0.call(data, "calls")){
-const _errs301 = errors;
-var valid0 = _errs301 === errors;
+const _errs313 = errors;
+var valid0 = _errs313 === errors;
 }
 else {
 var valid0 = true;
 }
 if(valid0){
 if(data.digest !== undefined && func0.call(data, "digest")){
-let data120 = data.digest;
-const _errs303 = errors;
-if(errors === _errs303){
-if(typeof data120 === "string"){
-if(!pattern7.test(data120)){
+let data126 = data.digest;
+const _errs315 = errors;
+if(errors === _errs315){
+if(typeof data126 === "string"){
+if(!pattern7.test(data126)){
 validate20.errors = [{instancePath:instancePath+"/digest",schemaPath:"#/properties/digest/pattern",keyword:"pattern",params:{pattern: "^[0-9a-f]{64}$"},message:"must match pattern \""+"^[0-9a-f]{64}$"+"\""}];
 return false;
 }
@@ -5247,7 +5547,7 @@ validate20.errors = [{instancePath:instancePath+"/digest",schemaPath:"#/properti
 return false;
 }
 }
-var valid0 = _errs303 === errors;
+var valid0 = _errs315 === errors;
 }
 else {
 var valid0 = true;

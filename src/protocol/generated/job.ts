@@ -5,7 +5,10 @@
  * What an epoch can never change. Create-once: epochs/<epoch>/job.json.
  */
 export interface Job {
-schema: ("flockstep-job-v1" | "flockstep-job-v2")
+/**
+ * In version 3 a file is identified by its origin, in older versions by its name.
+ */
+schema: ("flockstep-job-v1" | "flockstep-job-v2" | "flockstep-job-v3")
 epoch: string
 /**
  * Logs of the ledger; fixed for the life of the epoch.
@@ -20,19 +23,19 @@ configuration: string
  */
 incarnation: string
 /**
- * What an item of the inputs is: a name and its content, or a content alone. Absent in version 1: content.
+ * What an item of the inputs is: a file and its content, or a content alone. Absent in version 1: content.
  */
 items?: ("named" | "content")
 digest: string
 }
 
-const schema31 = {"$schema":"https://json-schema.org/draft/2020-12/schema","$id":"flockstep-job-v2","title":"Job","description":"What an epoch can never change. Create-once: epochs/<epoch>/job.json.","type":"object","additionalProperties":false,"required":["schema","epoch","shards","configuration","incarnation","digest"],"properties":{"schema":{"type":"string","enum":["flockstep-job-v1","flockstep-job-v2"]},"epoch":{"type":"string","pattern":"^[0-9a-f]{64}$"},"shards":{"type":"integer","minimum":1,"maximum":64,"description":"Logs of the ledger; fixed for the life of the epoch."},"configuration":{"type":"string","pattern":"^[0-9a-f]{64}$","description":"Digest of the options with which the job began."},"incarnation":{"type":"string","pattern":"^[0-9a-f]{32}$","description":"Master that created the record."},"items":{"type":"string","enum":["named","content"],"description":"What an item of the inputs is: a name and its content, or a content alone. Absent in version 1: content."},"digest":{"type":"string","pattern":"^[0-9a-f]{64}$"}}};
+const schema31 = {"$schema":"https://json-schema.org/draft/2020-12/schema","$id":"flockstep-job-v3","title":"Job","description":"What an epoch can never change. Create-once: epochs/<epoch>/job.json.","type":"object","additionalProperties":false,"required":["schema","epoch","shards","configuration","incarnation","digest"],"properties":{"schema":{"type":"string","enum":["flockstep-job-v1","flockstep-job-v2","flockstep-job-v3"],"description":"In version 3 a file is identified by its origin, in older versions by its name."},"epoch":{"type":"string","pattern":"^[0-9a-f]{64}$"},"shards":{"type":"integer","minimum":1,"maximum":64,"description":"Logs of the ledger; fixed for the life of the epoch."},"configuration":{"type":"string","pattern":"^[0-9a-f]{64}$","description":"Digest of the options with which the job began."},"incarnation":{"type":"string","pattern":"^[0-9a-f]{32}$","description":"Master that created the record."},"items":{"type":"string","enum":["named","content"],"description":"What an item of the inputs is: a file and its content, or a content alone. Absent in version 1: content."},"digest":{"type":"string","pattern":"^[0-9a-f]{64}$"}}};
 const func0 = Object.prototype.hasOwnProperty;
 const pattern4 = new RegExp("^[0-9a-f]{64}$", "u");
 const pattern6 = new RegExp("^[0-9a-f]{32}$", "u");
 
 function validate20(data, {instancePath="", parentData, parentDataProperty, rootData=data, dynamicAnchors={}}={}){
-/*# sourceURL="flockstep-job-v2" */;
+/*# sourceURL="flockstep-job-v3" */;
 let vErrors = null;
 let errors = 0;
 const evaluated0 = validate20.evaluated;
@@ -66,7 +69,7 @@ if(typeof data0 !== "string"){
 validate20.errors = [{instancePath:instancePath+"/schema",schemaPath:"#/properties/schema/type",keyword:"type",params:{type: "string"},message:"must be string"}];
 return false;
 }
-if(!((data0 === "flockstep-job-v1") || (data0 === "flockstep-job-v2"))){
+if(!(((data0 === "flockstep-job-v1") || (data0 === "flockstep-job-v2")) || (data0 === "flockstep-job-v3"))){
 validate20.errors = [{instancePath:instancePath+"/schema",schemaPath:"#/properties/schema/enum",keyword:"enum",params:{allowedValues: schema31.properties.schema.enum},message:"must be equal to one of the allowed values"}];
 return false;
 }

@@ -5,7 +5,10 @@
  * How the job goes, as root sees it: for those who look on. Two lines that root rewrites in turn, as a register: epochs/<epoch>/overview.<view>.json.
  */
 export interface Overview {
-schema: "flockstep-overview-v1"
+/**
+ * Version 1 says nothing of selections.
+ */
+schema: ("flockstep-overview-v1" | "flockstep-overview-v2")
 epoch: string
 view: number
 /**
@@ -26,7 +29,23 @@ leased: number
 committing: number
 done: number
 failed: number
+/**
+ * Open or failed items outside the selection. The other counts leave them out.
+ */
+setAside?: number
+/**
+ * Items among the done and committing ones that are outside the selection.
+ */
+earlier?: number
+/**
+ * Failed items that an earlier run left and that the selection has named again.
+ */
+failedBefore?: number
 }
+/**
+ * Not all inputs have been listed: the job may have more items than are counted.
+ */
+incomplete?: true
 /**
  * Per shard: the highest transaction that anybody wrote.
  * 
@@ -98,7 +117,7 @@ ranMs: number
 digest: string
 }
 
-const schema31 = {"$schema":"https://json-schema.org/draft/2020-12/schema","$id":"flockstep-overview-v1","title":"Overview","description":"How the job goes, as root sees it: for those who look on. Two lines that root rewrites in turn, as a register: epochs/<epoch>/overview.<view>.json.","type":"object","additionalProperties":false,"required":["schema","epoch","view","sequence","beatMs","totals","positions","recent","leftMs","failures","members","digest"],"properties":{"schema":{"const":"flockstep-overview-v1","type":"string"},"epoch":{"type":"string","pattern":"^[0-9a-f]{64}$"},"view":{"type":"integer","minimum":1,"maximum":9007199254740991},"sequence":{"type":"integer","minimum":1,"maximum":9007199254740991,"description":"Grows with every write."},"beatMs":{"type":"integer","minimum":1,"maximum":3600000,"description":"A live member writes its register at least so often, and root this record."},"totals":{"description":"Items of the whole job.","type":"object","additionalProperties":false,"required":["items","pending","leased","committing","done","failed"],"properties":{"items":{"type":"integer","minimum":0,"maximum":9007199254740991},"pending":{"type":"integer","minimum":0,"maximum":9007199254740991},"leased":{"type":"integer","minimum":0,"maximum":9007199254740991},"committing":{"type":"integer","minimum":0,"maximum":9007199254740991},"done":{"type":"integer","minimum":0,"maximum":9007199254740991},"failed":{"type":"integer","minimum":0,"maximum":9007199254740991}}},"positions":{"type":"array","maxItems":256,"items":{"type":"integer","minimum":0,"maximum":9007199254740991},"description":"Per shard: the highest transaction that anybody wrote."},"recent":{"description":"The rate: so many items have ended in so many of the last milliseconds, in this view.","type":"object","additionalProperties":false,"required":["ended","ms"],"properties":{"ended":{"type":"integer","minimum":0,"maximum":9007199254740991},"ms":{"type":"integer","minimum":0,"maximum":9007199254740991}}},"leftMs":{"anyOf":[{"type":"null"},{"type":"integer","minimum":0,"maximum":9007199254740991}],"description":"Until the job is done, at this rate; null while it cannot be told."},"failures":{"type":"array","maxItems":10,"description":"The newest ones of the whole job that root has heard of, the newest last.","items":{"type":"object","additionalProperties":false,"required":["host","item","name","reason","said","agoMs"],"properties":{"host":{"type":"string","pattern":"^[^\\u0000]{0,64}$"},"item":{"type":"string","pattern":"^[0-9a-f]{12}$"},"name":{"type":"string","pattern":"^[^\\u0000]{0,64}$"},"reason":{"type":"string","pattern":"^[^\\u0000]{0,64}$"},"said":{"type":"string","pattern":"^[^\\u0000]{0,128}$","description":"Last line that the command wrote."},"agoMs":{"type":"integer","minimum":0,"maximum":9007199254740991,"description":"Since root has heard of it."}}}},"members":{"type":"array","maxItems":4096,"description":"In rank order.","items":{"type":"object","additionalProperties":false,"required":["lifecycle","silentMs","hungry","published","failed","workers","busy","held"],"properties":{"lifecycle":{"type":"string","pattern":"^[a-z]{0,16}$"},"silentMs":{"type":"integer","minimum":0,"maximum":9007199254740991,"description":"Since root last saw it write, on root's clock."},"hungry":{"type":"integer","minimum":0,"maximum":9007199254740991},"published":{"type":"integer","minimum":0,"maximum":9007199254740991},"failed":{"type":"integer","minimum":0,"maximum":9007199254740991},"workers":{"type":"integer","minimum":0,"maximum":65536},"busy":{"type":"integer","minimum":0,"maximum":65536,"description":"Workers that run a command."},"held":{"type":"integer","minimum":0,"maximum":9007199254740991,"description":"Leases of this member."},"slowest":{"description":"The item that it has been running for the longest time.","type":"object","additionalProperties":false,"required":["item","name","ranMs"],"properties":{"item":{"type":"string","pattern":"^[0-9a-f]{12}$"},"name":{"type":"string","pattern":"^[^\\u0000]{0,64}$"},"ranMs":{"type":"integer","minimum":0,"maximum":9007199254740991}}}}}},"digest":{"type":"string","pattern":"^[0-9a-f]{64}$"}}};
+const schema31 = {"$schema":"https://json-schema.org/draft/2020-12/schema","$id":"flockstep-overview-v2","title":"Overview","description":"How the job goes, as root sees it: for those who look on. Two lines that root rewrites in turn, as a register: epochs/<epoch>/overview.<view>.json.","type":"object","additionalProperties":false,"required":["schema","epoch","view","sequence","beatMs","totals","positions","recent","leftMs","failures","members","digest"],"properties":{"schema":{"type":"string","enum":["flockstep-overview-v1","flockstep-overview-v2"],"description":"Version 1 says nothing of selections."},"epoch":{"type":"string","pattern":"^[0-9a-f]{64}$"},"view":{"type":"integer","minimum":1,"maximum":9007199254740991},"sequence":{"type":"integer","minimum":1,"maximum":9007199254740991,"description":"Grows with every write."},"beatMs":{"type":"integer","minimum":1,"maximum":3600000,"description":"A live member writes its register at least so often, and root this record."},"totals":{"description":"Items of the whole job.","type":"object","additionalProperties":false,"required":["items","pending","leased","committing","done","failed"],"properties":{"items":{"type":"integer","minimum":0,"maximum":9007199254740991},"pending":{"type":"integer","minimum":0,"maximum":9007199254740991},"leased":{"type":"integer","minimum":0,"maximum":9007199254740991},"committing":{"type":"integer","minimum":0,"maximum":9007199254740991},"done":{"type":"integer","minimum":0,"maximum":9007199254740991},"failed":{"type":"integer","minimum":0,"maximum":9007199254740991},"setAside":{"type":"integer","minimum":1,"maximum":9007199254740991,"description":"Open or failed items outside the selection. The other counts leave them out."},"earlier":{"type":"integer","minimum":1,"maximum":9007199254740991,"description":"Items among the done and committing ones that are outside the selection."},"failedBefore":{"type":"integer","minimum":1,"maximum":9007199254740991,"description":"Failed items that an earlier run left and that the selection has named again."}}},"incomplete":{"type":"boolean","const":true,"description":"Not all inputs have been listed: the job may have more items than are counted."},"positions":{"type":"array","maxItems":256,"items":{"type":"integer","minimum":0,"maximum":9007199254740991},"description":"Per shard: the highest transaction that anybody wrote."},"recent":{"description":"The rate: so many items have ended in so many of the last milliseconds, in this view.","type":"object","additionalProperties":false,"required":["ended","ms"],"properties":{"ended":{"type":"integer","minimum":0,"maximum":9007199254740991},"ms":{"type":"integer","minimum":0,"maximum":9007199254740991}}},"leftMs":{"anyOf":[{"type":"null"},{"type":"integer","minimum":0,"maximum":9007199254740991}],"description":"Until the job is done, at this rate; null while it cannot be told."},"failures":{"type":"array","maxItems":10,"description":"The newest ones of the whole job that root has heard of, the newest last.","items":{"type":"object","additionalProperties":false,"required":["host","item","name","reason","said","agoMs"],"properties":{"host":{"type":"string","pattern":"^[^\\u0000]{0,64}$"},"item":{"type":"string","pattern":"^[0-9a-f]{12}$"},"name":{"type":"string","pattern":"^[^\\u0000]{0,64}$"},"reason":{"type":"string","pattern":"^[^\\u0000]{0,64}$"},"said":{"type":"string","pattern":"^[^\\u0000]{0,128}$","description":"Last line that the command wrote."},"agoMs":{"type":"integer","minimum":0,"maximum":9007199254740991,"description":"Since root has heard of it."}}}},"members":{"type":"array","maxItems":4096,"description":"In rank order.","items":{"type":"object","additionalProperties":false,"required":["lifecycle","silentMs","hungry","published","failed","workers","busy","held"],"properties":{"lifecycle":{"type":"string","pattern":"^[a-z]{0,16}$"},"silentMs":{"type":"integer","minimum":0,"maximum":9007199254740991,"description":"Since root last saw it write, on root's clock."},"hungry":{"type":"integer","minimum":0,"maximum":9007199254740991},"published":{"type":"integer","minimum":0,"maximum":9007199254740991},"failed":{"type":"integer","minimum":0,"maximum":9007199254740991},"workers":{"type":"integer","minimum":0,"maximum":65536},"busy":{"type":"integer","minimum":0,"maximum":65536,"description":"Workers that run a command."},"held":{"type":"integer","minimum":0,"maximum":9007199254740991,"description":"Leases of this member."},"slowest":{"description":"The item that it has been running for the longest time.","type":"object","additionalProperties":false,"required":["item","name","ranMs"],"properties":{"item":{"type":"string","pattern":"^[0-9a-f]{12}$"},"name":{"type":"string","pattern":"^[^\\u0000]{0,64}$"},"ranMs":{"type":"integer","minimum":0,"maximum":9007199254740991}}}}}},"digest":{"type":"string","pattern":"^[0-9a-f]{64}$"}}};
 const func0 = Object.prototype.hasOwnProperty;
 const pattern4 = new RegExp("^[0-9a-f]{64}$", "u");
 const pattern5 = new RegExp("^[^\\u0000]{0,64}$", "u");
@@ -107,7 +126,7 @@ const pattern9 = new RegExp("^[^\\u0000]{0,128}$", "u");
 const pattern10 = new RegExp("^[a-z]{0,16}$", "u");
 
 function validate20(data, {instancePath="", parentData, parentDataProperty, rootData=data, dynamicAnchors={}}={}){
-/*# sourceURL="flockstep-overview-v1" */;
+/*# sourceURL="flockstep-overview-v2" */;
 let vErrors = null;
 let errors = 0;
 const evaluated0 = validate20.evaluated;
@@ -141,8 +160,8 @@ if(typeof data0 !== "string"){
 validate20.errors = [{instancePath:instancePath+"/schema",schemaPath:"#/properties/schema/type",keyword:"type",params:{type: "string"},message:"must be string"}];
 return false;
 }
-if("flockstep-overview-v1" !== data0){
-validate20.errors = [{instancePath:instancePath+"/schema",schemaPath:"#/properties/schema/const",keyword:"const",params:{allowedValue: "flockstep-overview-v1"},message:"must be equal to constant"}];
+if(!((data0 === "flockstep-overview-v1") || (data0 === "flockstep-overview-v2"))){
+validate20.errors = [{instancePath:instancePath+"/schema",schemaPath:"#/properties/schema/enum",keyword:"enum",params:{allowedValues: schema31.properties.schema.enum},message:"must be equal to one of the allowed values"}];
 return false;
 }
 var valid0 = _errs2 === errors;
@@ -266,7 +285,7 @@ return false;
 else {
 const _errs14 = errors;
 for(const key1 of Object.keys(data5)){
-if(!((((((key1 === "items") || (key1 === "pending")) || (key1 === "leased")) || (key1 === "committing")) || (key1 === "done")) || (key1 === "failed"))){
+if(!(func0.call(schema31.properties.totals.properties, key1))){
 validate20.errors = [{instancePath:instancePath+"/totals",schemaPath:"#/properties/totals/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key1},message:"must NOT have additional properties"}];
 return false;
 break;
@@ -434,6 +453,90 @@ var valid1 = _errs25 === errors;
 else {
 var valid1 = true;
 }
+if(valid1){
+if(data5.setAside !== undefined && func0.call(data5, "setAside")){
+let data12 = data5.setAside;
+const _errs27 = errors;
+if(!(((typeof data12 == "number") && (!(data12 % 1) && !isNaN(data12))) && (isFinite(data12)))){
+validate20.errors = [{instancePath:instancePath+"/totals/setAside",schemaPath:"#/properties/totals/properties/setAside/type",keyword:"type",params:{type: "integer"},message:"must be integer"}];
+return false;
+}
+if(errors === _errs27){
+if((typeof data12 == "number") && (isFinite(data12))){
+if(data12 > 9007199254740991 || isNaN(data12)){
+validate20.errors = [{instancePath:instancePath+"/totals/setAside",schemaPath:"#/properties/totals/properties/setAside/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"}];
+return false;
+}
+else {
+if(data12 < 1 || isNaN(data12)){
+validate20.errors = [{instancePath:instancePath+"/totals/setAside",schemaPath:"#/properties/totals/properties/setAside/minimum",keyword:"minimum",params:{comparison: ">=", limit: 1},message:"must be >= 1"}];
+return false;
+}
+}
+}
+}
+var valid1 = _errs27 === errors;
+}
+else {
+var valid1 = true;
+}
+if(valid1){
+if(data5.earlier !== undefined && func0.call(data5, "earlier")){
+let data13 = data5.earlier;
+const _errs29 = errors;
+if(!(((typeof data13 == "number") && (!(data13 % 1) && !isNaN(data13))) && (isFinite(data13)))){
+validate20.errors = [{instancePath:instancePath+"/totals/earlier",schemaPath:"#/properties/totals/properties/earlier/type",keyword:"type",params:{type: "integer"},message:"must be integer"}];
+return false;
+}
+if(errors === _errs29){
+if((typeof data13 == "number") && (isFinite(data13))){
+if(data13 > 9007199254740991 || isNaN(data13)){
+validate20.errors = [{instancePath:instancePath+"/totals/earlier",schemaPath:"#/properties/totals/properties/earlier/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"}];
+return false;
+}
+else {
+if(data13 < 1 || isNaN(data13)){
+validate20.errors = [{instancePath:instancePath+"/totals/earlier",schemaPath:"#/properties/totals/properties/earlier/minimum",keyword:"minimum",params:{comparison: ">=", limit: 1},message:"must be >= 1"}];
+return false;
+}
+}
+}
+}
+var valid1 = _errs29 === errors;
+}
+else {
+var valid1 = true;
+}
+if(valid1){
+if(data5.failedBefore !== undefined && func0.call(data5, "failedBefore")){
+let data14 = data5.failedBefore;
+const _errs31 = errors;
+if(!(((typeof data14 == "number") && (!(data14 % 1) && !isNaN(data14))) && (isFinite(data14)))){
+validate20.errors = [{instancePath:instancePath+"/totals/failedBefore",schemaPath:"#/properties/totals/properties/failedBefore/type",keyword:"type",params:{type: "integer"},message:"must be integer"}];
+return false;
+}
+if(errors === _errs31){
+if((typeof data14 == "number") && (isFinite(data14))){
+if(data14 > 9007199254740991 || isNaN(data14)){
+validate20.errors = [{instancePath:instancePath+"/totals/failedBefore",schemaPath:"#/properties/totals/properties/failedBefore/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"}];
+return false;
+}
+else {
+if(data14 < 1 || isNaN(data14)){
+validate20.errors = [{instancePath:instancePath+"/totals/failedBefore",schemaPath:"#/properties/totals/properties/failedBefore/minimum",keyword:"minimum",params:{comparison: ">=", limit: 1},message:"must be >= 1"}];
+return false;
+}
+}
+}
+}
+var valid1 = _errs31 === errors;
+}
+else {
+var valid1 = true;
+}
+}
+}
+}
 }
 }
 }
@@ -453,40 +556,57 @@ else {
 var valid0 = true;
 }
 if(valid0){
+if(data.incomplete !== undefined && func0.call(data, "incomplete")){
+let data15 = data.incomplete;
+const _errs33 = errors;
+if(typeof data15 !== "boolean"){
+validate20.errors = [{instancePath:instancePath+"/incomplete",schemaPath:"#/properties/incomplete/type",keyword:"type",params:{type: "boolean"},message:"must be boolean"}];
+return false;
+}
+if(true !== data15){
+validate20.errors = [{instancePath:instancePath+"/incomplete",schemaPath:"#/properties/incomplete/const",keyword:"const",params:{allowedValue: true},message:"must be equal to constant"}];
+return false;
+}
+var valid0 = _errs33 === errors;
+}
+else {
+var valid0 = true;
+}
+if(valid0){
 if(data.positions !== undefined && func0.call(data, "positions")){
-let data12 = data.positions;
-const _errs27 = errors;
-if(errors === _errs27){
-if(Array.isArray(data12)){
-if(data12.length > 256){
+let data16 = data.positions;
+const _errs35 = errors;
+if(errors === _errs35){
+if(Array.isArray(data16)){
+if(data16.length > 256){
 validate20.errors = [{instancePath:instancePath+"/positions",schemaPath:"#/properties/positions/maxItems",keyword:"maxItems",params:{limit: 256},message:"must NOT have more than 256 items"}];
 return false;
 }
 else {
 var valid2 = true;
-const len0 = data12.length;
+const len0 = data16.length;
 for(let i0=0; i0<len0; i0++){
-let data13 = data12[i0];
-const _errs29 = errors;
-if(!(((typeof data13 == "number") && (!(data13 % 1) && !isNaN(data13))) && (isFinite(data13)))){
+let data17 = data16[i0];
+const _errs37 = errors;
+if(!(((typeof data17 == "number") && (!(data17 % 1) && !isNaN(data17))) && (isFinite(data17)))){
 validate20.errors = [{instancePath:instancePath+"/positions/" + i0,schemaPath:"#/properties/positions/items/type",keyword:"type",params:{type: "integer"},message:"must be integer"}];
 return false;
 }
-if(errors === _errs29){
-if((typeof data13 == "number") && (isFinite(data13))){
-if(data13 > 9007199254740991 || isNaN(data13)){
+if(errors === _errs37){
+if((typeof data17 == "number") && (isFinite(data17))){
+if(data17 > 9007199254740991 || isNaN(data17)){
 validate20.errors = [{instancePath:instancePath+"/positions/" + i0,schemaPath:"#/properties/positions/items/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"}];
 return false;
 }
 else {
-if(data13 < 0 || isNaN(data13)){
+if(data17 < 0 || isNaN(data17)){
 validate20.errors = [{instancePath:instancePath+"/positions/" + i0,schemaPath:"#/properties/positions/items/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"}];
 return false;
 }
 }
 }
 }
-var valid2 = _errs29 === errors;
+var valid2 = _errs37 === errors;
 if(!valid2){
 break;
 }
@@ -498,81 +618,81 @@ validate20.errors = [{instancePath:instancePath+"/positions",schemaPath:"#/prope
 return false;
 }
 }
-var valid0 = _errs27 === errors;
+var valid0 = _errs35 === errors;
 }
 else {
 var valid0 = true;
 }
 if(valid0){
 if(data.recent !== undefined && func0.call(data, "recent")){
-let data14 = data.recent;
-const _errs31 = errors;
-if(errors === _errs31){
-if(data14 && typeof data14 == "object" && !Array.isArray(data14)){
+let data18 = data.recent;
+const _errs39 = errors;
+if(errors === _errs39){
+if(data18 && typeof data18 == "object" && !Array.isArray(data18)){
 let missing2;
-if((((data14.ended === undefined) || (!(func0.call(data14, "ended")))) && (missing2 = "ended")) || (((data14.ms === undefined) || (!(func0.call(data14, "ms")))) && (missing2 = "ms"))){
+if((((data18.ended === undefined) || (!(func0.call(data18, "ended")))) && (missing2 = "ended")) || (((data18.ms === undefined) || (!(func0.call(data18, "ms")))) && (missing2 = "ms"))){
 validate20.errors = [{instancePath:instancePath+"/recent",schemaPath:"#/properties/recent/required",keyword:"required",params:{missingProperty: missing2},message:"must have required property '"+missing2+"'"}];
 return false;
 }
 else {
-const _errs33 = errors;
-for(const key2 of Object.keys(data14)){
+const _errs41 = errors;
+for(const key2 of Object.keys(data18)){
 if(!((key2 === "ended") || (key2 === "ms"))){
 validate20.errors = [{instancePath:instancePath+"/recent",schemaPath:"#/properties/recent/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key2},message:"must NOT have additional properties"}];
 return false;
 break;
 }
 }
-if(_errs33 === errors){
-if(data14.ended !== undefined && func0.call(data14, "ended")){
-let data15 = data14.ended;
-const _errs34 = errors;
-if(!(((typeof data15 == "number") && (!(data15 % 1) && !isNaN(data15))) && (isFinite(data15)))){
+if(_errs41 === errors){
+if(data18.ended !== undefined && func0.call(data18, "ended")){
+let data19 = data18.ended;
+const _errs42 = errors;
+if(!(((typeof data19 == "number") && (!(data19 % 1) && !isNaN(data19))) && (isFinite(data19)))){
 validate20.errors = [{instancePath:instancePath+"/recent/ended",schemaPath:"#/properties/recent/properties/ended/type",keyword:"type",params:{type: "integer"},message:"must be integer"}];
 return false;
 }
-if(errors === _errs34){
-if((typeof data15 == "number") && (isFinite(data15))){
-if(data15 > 9007199254740991 || isNaN(data15)){
+if(errors === _errs42){
+if((typeof data19 == "number") && (isFinite(data19))){
+if(data19 > 9007199254740991 || isNaN(data19)){
 validate20.errors = [{instancePath:instancePath+"/recent/ended",schemaPath:"#/properties/recent/properties/ended/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"}];
 return false;
 }
 else {
-if(data15 < 0 || isNaN(data15)){
+if(data19 < 0 || isNaN(data19)){
 validate20.errors = [{instancePath:instancePath+"/recent/ended",schemaPath:"#/properties/recent/properties/ended/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"}];
 return false;
 }
 }
 }
 }
-var valid3 = _errs34 === errors;
+var valid3 = _errs42 === errors;
 }
 else {
 var valid3 = true;
 }
 if(valid3){
-if(data14.ms !== undefined && func0.call(data14, "ms")){
-let data16 = data14.ms;
-const _errs36 = errors;
-if(!(((typeof data16 == "number") && (!(data16 % 1) && !isNaN(data16))) && (isFinite(data16)))){
+if(data18.ms !== undefined && func0.call(data18, "ms")){
+let data20 = data18.ms;
+const _errs44 = errors;
+if(!(((typeof data20 == "number") && (!(data20 % 1) && !isNaN(data20))) && (isFinite(data20)))){
 validate20.errors = [{instancePath:instancePath+"/recent/ms",schemaPath:"#/properties/recent/properties/ms/type",keyword:"type",params:{type: "integer"},message:"must be integer"}];
 return false;
 }
-if(errors === _errs36){
-if((typeof data16 == "number") && (isFinite(data16))){
-if(data16 > 9007199254740991 || isNaN(data16)){
+if(errors === _errs44){
+if((typeof data20 == "number") && (isFinite(data20))){
+if(data20 > 9007199254740991 || isNaN(data20)){
 validate20.errors = [{instancePath:instancePath+"/recent/ms",schemaPath:"#/properties/recent/properties/ms/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"}];
 return false;
 }
 else {
-if(data16 < 0 || isNaN(data16)){
+if(data20 < 0 || isNaN(data20)){
 validate20.errors = [{instancePath:instancePath+"/recent/ms",schemaPath:"#/properties/recent/properties/ms/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"}];
 return false;
 }
 }
 }
 }
-var valid3 = _errs36 === errors;
+var valid3 = _errs44 === errors;
 }
 else {
 var valid3 = true;
@@ -586,19 +706,19 @@ validate20.errors = [{instancePath:instancePath+"/recent",schemaPath:"#/properti
 return false;
 }
 }
-var valid0 = _errs31 === errors;
+var valid0 = _errs39 === errors;
 }
 else {
 var valid0 = true;
 }
 if(valid0){
 if(data.leftMs !== undefined && func0.call(data, "leftMs")){
-let data17 = data.leftMs;
-const _errs38 = errors;
-const _errs39 = errors;
+let data21 = data.leftMs;
+const _errs46 = errors;
+const _errs47 = errors;
 let valid4 = false;
-const _errs40 = errors;
-if(data17 !== null){
+const _errs48 = errors;
+if(data21 !== null){
 const err0 = {instancePath:instancePath+"/leftMs",schemaPath:"#/properties/leftMs/anyOf/0/type",keyword:"type",params:{type: "null"},message:"must be null"};
 if(vErrors === null){
 vErrors = [err0];
@@ -608,10 +728,10 @@ vErrors.push(err0);
 }
 errors++;
 }
-var _valid0 = _errs40 === errors;
+var _valid0 = _errs48 === errors;
 valid4 = valid4 || _valid0;
-const _errs42 = errors;
-if(!(((typeof data17 == "number") && (!(data17 % 1) && !isNaN(data17))) && (isFinite(data17)))){
+const _errs50 = errors;
+if(!(((typeof data21 == "number") && (!(data21 % 1) && !isNaN(data21))) && (isFinite(data21)))){
 const err1 = {instancePath:instancePath+"/leftMs",schemaPath:"#/properties/leftMs/anyOf/1/type",keyword:"type",params:{type: "integer"},message:"must be integer"};
 if(vErrors === null){
 vErrors = [err1];
@@ -621,9 +741,9 @@ vErrors.push(err1);
 }
 errors++;
 }
-if(errors === _errs42){
-if((typeof data17 == "number") && (isFinite(data17))){
-if(data17 > 9007199254740991 || isNaN(data17)){
+if(errors === _errs50){
+if((typeof data21 == "number") && (isFinite(data21))){
+if(data21 > 9007199254740991 || isNaN(data21)){
 const err2 = {instancePath:instancePath+"/leftMs",schemaPath:"#/properties/leftMs/anyOf/1/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"};
 if(vErrors === null){
 vErrors = [err2];
@@ -634,7 +754,7 @@ vErrors.push(err2);
 errors++;
 }
 else {
-if(data17 < 0 || isNaN(data17)){
+if(data21 < 0 || isNaN(data21)){
 const err3 = {instancePath:instancePath+"/leftMs",schemaPath:"#/properties/leftMs/anyOf/1/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"};
 if(vErrors === null){
 vErrors = [err3];
@@ -647,7 +767,7 @@ errors++;
 }
 }
 }
-var _valid0 = _errs42 === errors;
+var _valid0 = _errs50 === errors;
 valid4 = valid4 || _valid0;
 if(!valid4){
 const err4 = {instancePath:instancePath+"/leftMs",schemaPath:"#/properties/leftMs/anyOf",keyword:"anyOf",params:{},message:"must match a schema in anyOf"};
@@ -662,60 +782,60 @@ validate20.errors = vErrors;
 return false;
 }
 else {
-errors = _errs39;
+errors = _errs47;
 if(vErrors !== null){
-if(_errs39){
-vErrors.length = _errs39;
+if(_errs47){
+vErrors.length = _errs47;
 }
 else {
 vErrors = null;
 }
 }
 }
-var valid0 = _errs38 === errors;
+var valid0 = _errs46 === errors;
 }
 else {
 var valid0 = true;
 }
 if(valid0){
 if(data.failures !== undefined && func0.call(data, "failures")){
-let data18 = data.failures;
-const _errs44 = errors;
-if(errors === _errs44){
-if(Array.isArray(data18)){
-if(data18.length > 10){
+let data22 = data.failures;
+const _errs52 = errors;
+if(errors === _errs52){
+if(Array.isArray(data22)){
+if(data22.length > 10){
 validate20.errors = [{instancePath:instancePath+"/failures",schemaPath:"#/properties/failures/maxItems",keyword:"maxItems",params:{limit: 10},message:"must NOT have more than 10 items"}];
 return false;
 }
 else {
 var valid5 = true;
-const len1 = data18.length;
+const len1 = data22.length;
 for(let i1=0; i1<len1; i1++){
-let data19 = data18[i1];
-const _errs46 = errors;
-if(errors === _errs46){
-if(data19 && typeof data19 == "object" && !Array.isArray(data19)){
+let data23 = data22[i1];
+const _errs54 = errors;
+if(errors === _errs54){
+if(data23 && typeof data23 == "object" && !Array.isArray(data23)){
 let missing3;
-if((((((((data19.host === undefined) || (!(func0.call(data19, "host")))) && (missing3 = "host")) || (((data19.item === undefined) || (!(func0.call(data19, "item")))) && (missing3 = "item"))) || (((data19.name === undefined) || (!(func0.call(data19, "name")))) && (missing3 = "name"))) || (((data19.reason === undefined) || (!(func0.call(data19, "reason")))) && (missing3 = "reason"))) || (((data19.said === undefined) || (!(func0.call(data19, "said")))) && (missing3 = "said"))) || (((data19.agoMs === undefined) || (!(func0.call(data19, "agoMs")))) && (missing3 = "agoMs"))){
+if((((((((data23.host === undefined) || (!(func0.call(data23, "host")))) && (missing3 = "host")) || (((data23.item === undefined) || (!(func0.call(data23, "item")))) && (missing3 = "item"))) || (((data23.name === undefined) || (!(func0.call(data23, "name")))) && (missing3 = "name"))) || (((data23.reason === undefined) || (!(func0.call(data23, "reason")))) && (missing3 = "reason"))) || (((data23.said === undefined) || (!(func0.call(data23, "said")))) && (missing3 = "said"))) || (((data23.agoMs === undefined) || (!(func0.call(data23, "agoMs")))) && (missing3 = "agoMs"))){
 validate20.errors = [{instancePath:instancePath+"/failures/" + i1,schemaPath:"#/properties/failures/items/required",keyword:"required",params:{missingProperty: missing3},message:"must have required property '"+missing3+"'"}];
 return false;
 }
 else {
-const _errs48 = errors;
-for(const key3 of Object.keys(data19)){
+const _errs56 = errors;
+for(const key3 of Object.keys(data23)){
 if(!((((((key3 === "host") || (key3 === "item")) || (key3 === "name")) || (key3 === "reason")) || (key3 === "said")) || (key3 === "agoMs"))){
 validate20.errors = [{instancePath:instancePath+"/failures/" + i1,schemaPath:"#/properties/failures/items/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key3},message:"must NOT have additional properties"}];
 return false;
 break;
 }
 }
-if(_errs48 === errors){
-if(data19.host !== undefined && func0.call(data19, "host")){
-let data20 = data19.host;
-const _errs49 = errors;
-if(errors === _errs49){
-if(typeof data20 === "string"){
-if(!pattern5.test(data20)){
+if(_errs56 === errors){
+if(data23.host !== undefined && func0.call(data23, "host")){
+let data24 = data23.host;
+const _errs57 = errors;
+if(errors === _errs57){
+if(typeof data24 === "string"){
+if(!pattern5.test(data24)){
 validate20.errors = [{instancePath:instancePath+"/failures/" + i1+"/host",schemaPath:"#/properties/failures/items/properties/host/pattern",keyword:"pattern",params:{pattern: "^[^\\u0000]{0,64}$"},message:"must match pattern \""+"^[^\\u0000]{0,64}$"+"\""}];
 return false;
 }
@@ -725,18 +845,18 @@ validate20.errors = [{instancePath:instancePath+"/failures/" + i1+"/host",schema
 return false;
 }
 }
-var valid6 = _errs49 === errors;
+var valid6 = _errs57 === errors;
 }
 else {
 var valid6 = true;
 }
 if(valid6){
-if(data19.item !== undefined && func0.call(data19, "item")){
-let data21 = data19.item;
-const _errs51 = errors;
-if(errors === _errs51){
-if(typeof data21 === "string"){
-if(!pattern6.test(data21)){
+if(data23.item !== undefined && func0.call(data23, "item")){
+let data25 = data23.item;
+const _errs59 = errors;
+if(errors === _errs59){
+if(typeof data25 === "string"){
+if(!pattern6.test(data25)){
 validate20.errors = [{instancePath:instancePath+"/failures/" + i1+"/item",schemaPath:"#/properties/failures/items/properties/item/pattern",keyword:"pattern",params:{pattern: "^[0-9a-f]{12}$"},message:"must match pattern \""+"^[0-9a-f]{12}$"+"\""}];
 return false;
 }
@@ -746,18 +866,18 @@ validate20.errors = [{instancePath:instancePath+"/failures/" + i1+"/item",schema
 return false;
 }
 }
-var valid6 = _errs51 === errors;
+var valid6 = _errs59 === errors;
 }
 else {
 var valid6 = true;
 }
 if(valid6){
-if(data19.name !== undefined && func0.call(data19, "name")){
-let data22 = data19.name;
-const _errs53 = errors;
-if(errors === _errs53){
-if(typeof data22 === "string"){
-if(!pattern5.test(data22)){
+if(data23.name !== undefined && func0.call(data23, "name")){
+let data26 = data23.name;
+const _errs61 = errors;
+if(errors === _errs61){
+if(typeof data26 === "string"){
+if(!pattern5.test(data26)){
 validate20.errors = [{instancePath:instancePath+"/failures/" + i1+"/name",schemaPath:"#/properties/failures/items/properties/name/pattern",keyword:"pattern",params:{pattern: "^[^\\u0000]{0,64}$"},message:"must match pattern \""+"^[^\\u0000]{0,64}$"+"\""}];
 return false;
 }
@@ -767,18 +887,18 @@ validate20.errors = [{instancePath:instancePath+"/failures/" + i1+"/name",schema
 return false;
 }
 }
-var valid6 = _errs53 === errors;
+var valid6 = _errs61 === errors;
 }
 else {
 var valid6 = true;
 }
 if(valid6){
-if(data19.reason !== undefined && func0.call(data19, "reason")){
-let data23 = data19.reason;
-const _errs55 = errors;
-if(errors === _errs55){
-if(typeof data23 === "string"){
-if(!pattern5.test(data23)){
+if(data23.reason !== undefined && func0.call(data23, "reason")){
+let data27 = data23.reason;
+const _errs63 = errors;
+if(errors === _errs63){
+if(typeof data27 === "string"){
+if(!pattern5.test(data27)){
 validate20.errors = [{instancePath:instancePath+"/failures/" + i1+"/reason",schemaPath:"#/properties/failures/items/properties/reason/pattern",keyword:"pattern",params:{pattern: "^[^\\u0000]{0,64}$"},message:"must match pattern \""+"^[^\\u0000]{0,64}$"+"\""}];
 return false;
 }
@@ -788,18 +908,18 @@ validate20.errors = [{instancePath:instancePath+"/failures/" + i1+"/reason",sche
 return false;
 }
 }
-var valid6 = _errs55 === errors;
+var valid6 = _errs63 === errors;
 }
 else {
 var valid6 = true;
 }
 if(valid6){
-if(data19.said !== undefined && func0.call(data19, "said")){
-let data24 = data19.said;
-const _errs57 = errors;
-if(errors === _errs57){
-if(typeof data24 === "string"){
-if(!pattern9.test(data24)){
+if(data23.said !== undefined && func0.call(data23, "said")){
+let data28 = data23.said;
+const _errs65 = errors;
+if(errors === _errs65){
+if(typeof data28 === "string"){
+if(!pattern9.test(data28)){
 validate20.errors = [{instancePath:instancePath+"/failures/" + i1+"/said",schemaPath:"#/properties/failures/items/properties/said/pattern",keyword:"pattern",params:{pattern: "^[^\\u0000]{0,128}$"},message:"must match pattern \""+"^[^\\u0000]{0,128}$"+"\""}];
 return false;
 }
@@ -809,34 +929,34 @@ validate20.errors = [{instancePath:instancePath+"/failures/" + i1+"/said",schema
 return false;
 }
 }
-var valid6 = _errs57 === errors;
+var valid6 = _errs65 === errors;
 }
 else {
 var valid6 = true;
 }
 if(valid6){
-if(data19.agoMs !== undefined && func0.call(data19, "agoMs")){
-let data25 = data19.agoMs;
-const _errs59 = errors;
-if(!(((typeof data25 == "number") && (!(data25 % 1) && !isNaN(data25))) && (isFinite(data25)))){
+if(data23.agoMs !== undefined && func0.call(data23, "agoMs")){
+let data29 = data23.agoMs;
+const _errs67 = errors;
+if(!(((typeof data29 == "number") && (!(data29 % 1) && !isNaN(data29))) && (isFinite(data29)))){
 validate20.errors = [{instancePath:instancePath+"/failures/" + i1+"/agoMs",schemaPath:"#/properties/failures/items/properties/agoMs/type",keyword:"type",params:{type: "integer"},message:"must be integer"}];
 return false;
 }
-if(errors === _errs59){
-if((typeof data25 == "number") && (isFinite(data25))){
-if(data25 > 9007199254740991 || isNaN(data25)){
+if(errors === _errs67){
+if((typeof data29 == "number") && (isFinite(data29))){
+if(data29 > 9007199254740991 || isNaN(data29)){
 validate20.errors = [{instancePath:instancePath+"/failures/" + i1+"/agoMs",schemaPath:"#/properties/failures/items/properties/agoMs/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"}];
 return false;
 }
 else {
-if(data25 < 0 || isNaN(data25)){
+if(data29 < 0 || isNaN(data29)){
 validate20.errors = [{instancePath:instancePath+"/failures/" + i1+"/agoMs",schemaPath:"#/properties/failures/items/properties/agoMs/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"}];
 return false;
 }
 }
 }
 }
-var valid6 = _errs59 === errors;
+var valid6 = _errs67 === errors;
 }
 else {
 var valid6 = true;
@@ -854,7 +974,7 @@ validate20.errors = [{instancePath:instancePath+"/failures/" + i1,schemaPath:"#/
 return false;
 }
 }
-var valid5 = _errs46 === errors;
+var valid5 = _errs54 === errors;
 if(!valid5){
 break;
 }
@@ -866,50 +986,50 @@ validate20.errors = [{instancePath:instancePath+"/failures",schemaPath:"#/proper
 return false;
 }
 }
-var valid0 = _errs44 === errors;
+var valid0 = _errs52 === errors;
 }
 else {
 var valid0 = true;
 }
 if(valid0){
 if(data.members !== undefined && func0.call(data, "members")){
-let data26 = data.members;
-const _errs61 = errors;
-if(errors === _errs61){
-if(Array.isArray(data26)){
-if(data26.length > 4096){
+let data30 = data.members;
+const _errs69 = errors;
+if(errors === _errs69){
+if(Array.isArray(data30)){
+if(data30.length > 4096){
 validate20.errors = [{instancePath:instancePath+"/members",schemaPath:"#/properties/members/maxItems",keyword:"maxItems",params:{limit: 4096},message:"must NOT have more than 4096 items"}];
 return false;
 }
 else {
 var valid7 = true;
-const len2 = data26.length;
+const len2 = data30.length;
 for(let i2=0; i2<len2; i2++){
-let data27 = data26[i2];
-const _errs63 = errors;
-if(errors === _errs63){
-if(data27 && typeof data27 == "object" && !Array.isArray(data27)){
+let data31 = data30[i2];
+const _errs71 = errors;
+if(errors === _errs71){
+if(data31 && typeof data31 == "object" && !Array.isArray(data31)){
 let missing4;
-if((((((((((data27.lifecycle === undefined) || (!(func0.call(data27, "lifecycle")))) && (missing4 = "lifecycle")) || (((data27.silentMs === undefined) || (!(func0.call(data27, "silentMs")))) && (missing4 = "silentMs"))) || (((data27.hungry === undefined) || (!(func0.call(data27, "hungry")))) && (missing4 = "hungry"))) || (((data27.published === undefined) || (!(func0.call(data27, "published")))) && (missing4 = "published"))) || (((data27.failed === undefined) || (!(func0.call(data27, "failed")))) && (missing4 = "failed"))) || (((data27.workers === undefined) || (!(func0.call(data27, "workers")))) && (missing4 = "workers"))) || (((data27.busy === undefined) || (!(func0.call(data27, "busy")))) && (missing4 = "busy"))) || (((data27.held === undefined) || (!(func0.call(data27, "held")))) && (missing4 = "held"))){
+if((((((((((data31.lifecycle === undefined) || (!(func0.call(data31, "lifecycle")))) && (missing4 = "lifecycle")) || (((data31.silentMs === undefined) || (!(func0.call(data31, "silentMs")))) && (missing4 = "silentMs"))) || (((data31.hungry === undefined) || (!(func0.call(data31, "hungry")))) && (missing4 = "hungry"))) || (((data31.published === undefined) || (!(func0.call(data31, "published")))) && (missing4 = "published"))) || (((data31.failed === undefined) || (!(func0.call(data31, "failed")))) && (missing4 = "failed"))) || (((data31.workers === undefined) || (!(func0.call(data31, "workers")))) && (missing4 = "workers"))) || (((data31.busy === undefined) || (!(func0.call(data31, "busy")))) && (missing4 = "busy"))) || (((data31.held === undefined) || (!(func0.call(data31, "held")))) && (missing4 = "held"))){
 validate20.errors = [{instancePath:instancePath+"/members/" + i2,schemaPath:"#/properties/members/items/required",keyword:"required",params:{missingProperty: missing4},message:"must have required property '"+missing4+"'"}];
 return false;
 }
 else {
-const _errs65 = errors;
-for(const key4 of Object.keys(data27)){
+const _errs73 = errors;
+for(const key4 of Object.keys(data31)){
 if(!(func0.call(schema31.properties.members.items.properties, key4))){
 validate20.errors = [{instancePath:instancePath+"/members/" + i2,schemaPath:"#/properties/members/items/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key4},message:"must NOT have additional properties"}];
 return false;
 break;
 }
 }
-if(_errs65 === errors){
-if(data27.lifecycle !== undefined && func0.call(data27, "lifecycle")){
-let data28 = data27.lifecycle;
-const _errs66 = errors;
-if(errors === _errs66){
-if(typeof data28 === "string"){
-if(!pattern10.test(data28)){
+if(_errs73 === errors){
+if(data31.lifecycle !== undefined && func0.call(data31, "lifecycle")){
+let data32 = data31.lifecycle;
+const _errs74 = errors;
+if(errors === _errs74){
+if(typeof data32 === "string"){
+if(!pattern10.test(data32)){
 validate20.errors = [{instancePath:instancePath+"/members/" + i2+"/lifecycle",schemaPath:"#/properties/members/items/properties/lifecycle/pattern",keyword:"pattern",params:{pattern: "^[a-z]{0,16}$"},message:"must match pattern \""+"^[a-z]{0,16}$"+"\""}];
 return false;
 }
@@ -919,136 +1039,28 @@ validate20.errors = [{instancePath:instancePath+"/members/" + i2+"/lifecycle",sc
 return false;
 }
 }
-var valid8 = _errs66 === errors;
-}
-else {
-var valid8 = true;
-}
-if(valid8){
-if(data27.silentMs !== undefined && func0.call(data27, "silentMs")){
-let data29 = data27.silentMs;
-const _errs68 = errors;
-if(!(((typeof data29 == "number") && (!(data29 % 1) && !isNaN(data29))) && (isFinite(data29)))){
-validate20.errors = [{instancePath:instancePath+"/members/" + i2+"/silentMs",schemaPath:"#/properties/members/items/properties/silentMs/type",keyword:"type",params:{type: "integer"},message:"must be integer"}];
-return false;
-}
-if(errors === _errs68){
-if((typeof data29 == "number") && (isFinite(data29))){
-if(data29 > 9007199254740991 || isNaN(data29)){
-validate20.errors = [{instancePath:instancePath+"/members/" + i2+"/silentMs",schemaPath:"#/properties/members/items/properties/silentMs/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"}];
-return false;
-}
-else {
-if(data29 < 0 || isNaN(data29)){
-validate20.errors = [{instancePath:instancePath+"/members/" + i2+"/silentMs",schemaPath:"#/properties/members/items/properties/silentMs/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"}];
-return false;
-}
-}
-}
-}
-var valid8 = _errs68 === errors;
-}
-else {
-var valid8 = true;
-}
-if(valid8){
-if(data27.hungry !== undefined && func0.call(data27, "hungry")){
-let data30 = data27.hungry;
-const _errs70 = errors;
-if(!(((typeof data30 == "number") && (!(data30 % 1) && !isNaN(data30))) && (isFinite(data30)))){
-validate20.errors = [{instancePath:instancePath+"/members/" + i2+"/hungry",schemaPath:"#/properties/members/items/properties/hungry/type",keyword:"type",params:{type: "integer"},message:"must be integer"}];
-return false;
-}
-if(errors === _errs70){
-if((typeof data30 == "number") && (isFinite(data30))){
-if(data30 > 9007199254740991 || isNaN(data30)){
-validate20.errors = [{instancePath:instancePath+"/members/" + i2+"/hungry",schemaPath:"#/properties/members/items/properties/hungry/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"}];
-return false;
-}
-else {
-if(data30 < 0 || isNaN(data30)){
-validate20.errors = [{instancePath:instancePath+"/members/" + i2+"/hungry",schemaPath:"#/properties/members/items/properties/hungry/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"}];
-return false;
-}
-}
-}
-}
-var valid8 = _errs70 === errors;
-}
-else {
-var valid8 = true;
-}
-if(valid8){
-if(data27.published !== undefined && func0.call(data27, "published")){
-let data31 = data27.published;
-const _errs72 = errors;
-if(!(((typeof data31 == "number") && (!(data31 % 1) && !isNaN(data31))) && (isFinite(data31)))){
-validate20.errors = [{instancePath:instancePath+"/members/" + i2+"/published",schemaPath:"#/properties/members/items/properties/published/type",keyword:"type",params:{type: "integer"},message:"must be integer"}];
-return false;
-}
-if(errors === _errs72){
-if((typeof data31 == "number") && (isFinite(data31))){
-if(data31 > 9007199254740991 || isNaN(data31)){
-validate20.errors = [{instancePath:instancePath+"/members/" + i2+"/published",schemaPath:"#/properties/members/items/properties/published/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"}];
-return false;
-}
-else {
-if(data31 < 0 || isNaN(data31)){
-validate20.errors = [{instancePath:instancePath+"/members/" + i2+"/published",schemaPath:"#/properties/members/items/properties/published/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"}];
-return false;
-}
-}
-}
-}
-var valid8 = _errs72 === errors;
-}
-else {
-var valid8 = true;
-}
-if(valid8){
-if(data27.failed !== undefined && func0.call(data27, "failed")){
-let data32 = data27.failed;
-const _errs74 = errors;
-if(!(((typeof data32 == "number") && (!(data32 % 1) && !isNaN(data32))) && (isFinite(data32)))){
-validate20.errors = [{instancePath:instancePath+"/members/" + i2+"/failed",schemaPath:"#/properties/members/items/properties/failed/type",keyword:"type",params:{type: "integer"},message:"must be integer"}];
-return false;
-}
-if(errors === _errs74){
-if((typeof data32 == "number") && (isFinite(data32))){
-if(data32 > 9007199254740991 || isNaN(data32)){
-validate20.errors = [{instancePath:instancePath+"/members/" + i2+"/failed",schemaPath:"#/properties/members/items/properties/failed/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"}];
-return false;
-}
-else {
-if(data32 < 0 || isNaN(data32)){
-validate20.errors = [{instancePath:instancePath+"/members/" + i2+"/failed",schemaPath:"#/properties/members/items/properties/failed/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"}];
-return false;
-}
-}
-}
-}
 var valid8 = _errs74 === errors;
 }
 else {
 var valid8 = true;
 }
 if(valid8){
-if(data27.workers !== undefined && func0.call(data27, "workers")){
-let data33 = data27.workers;
+if(data31.silentMs !== undefined && func0.call(data31, "silentMs")){
+let data33 = data31.silentMs;
 const _errs76 = errors;
 if(!(((typeof data33 == "number") && (!(data33 % 1) && !isNaN(data33))) && (isFinite(data33)))){
-validate20.errors = [{instancePath:instancePath+"/members/" + i2+"/workers",schemaPath:"#/properties/members/items/properties/workers/type",keyword:"type",params:{type: "integer"},message:"must be integer"}];
+validate20.errors = [{instancePath:instancePath+"/members/" + i2+"/silentMs",schemaPath:"#/properties/members/items/properties/silentMs/type",keyword:"type",params:{type: "integer"},message:"must be integer"}];
 return false;
 }
 if(errors === _errs76){
 if((typeof data33 == "number") && (isFinite(data33))){
-if(data33 > 65536 || isNaN(data33)){
-validate20.errors = [{instancePath:instancePath+"/members/" + i2+"/workers",schemaPath:"#/properties/members/items/properties/workers/maximum",keyword:"maximum",params:{comparison: "<=", limit: 65536},message:"must be <= 65536"}];
+if(data33 > 9007199254740991 || isNaN(data33)){
+validate20.errors = [{instancePath:instancePath+"/members/" + i2+"/silentMs",schemaPath:"#/properties/members/items/properties/silentMs/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"}];
 return false;
 }
 else {
 if(data33 < 0 || isNaN(data33)){
-validate20.errors = [{instancePath:instancePath+"/members/" + i2+"/workers",schemaPath:"#/properties/members/items/properties/workers/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"}];
+validate20.errors = [{instancePath:instancePath+"/members/" + i2+"/silentMs",schemaPath:"#/properties/members/items/properties/silentMs/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"}];
 return false;
 }
 }
@@ -1060,22 +1072,22 @@ else {
 var valid8 = true;
 }
 if(valid8){
-if(data27.busy !== undefined && func0.call(data27, "busy")){
-let data34 = data27.busy;
+if(data31.hungry !== undefined && func0.call(data31, "hungry")){
+let data34 = data31.hungry;
 const _errs78 = errors;
 if(!(((typeof data34 == "number") && (!(data34 % 1) && !isNaN(data34))) && (isFinite(data34)))){
-validate20.errors = [{instancePath:instancePath+"/members/" + i2+"/busy",schemaPath:"#/properties/members/items/properties/busy/type",keyword:"type",params:{type: "integer"},message:"must be integer"}];
+validate20.errors = [{instancePath:instancePath+"/members/" + i2+"/hungry",schemaPath:"#/properties/members/items/properties/hungry/type",keyword:"type",params:{type: "integer"},message:"must be integer"}];
 return false;
 }
 if(errors === _errs78){
 if((typeof data34 == "number") && (isFinite(data34))){
-if(data34 > 65536 || isNaN(data34)){
-validate20.errors = [{instancePath:instancePath+"/members/" + i2+"/busy",schemaPath:"#/properties/members/items/properties/busy/maximum",keyword:"maximum",params:{comparison: "<=", limit: 65536},message:"must be <= 65536"}];
+if(data34 > 9007199254740991 || isNaN(data34)){
+validate20.errors = [{instancePath:instancePath+"/members/" + i2+"/hungry",schemaPath:"#/properties/members/items/properties/hungry/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"}];
 return false;
 }
 else {
 if(data34 < 0 || isNaN(data34)){
-validate20.errors = [{instancePath:instancePath+"/members/" + i2+"/busy",schemaPath:"#/properties/members/items/properties/busy/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"}];
+validate20.errors = [{instancePath:instancePath+"/members/" + i2+"/hungry",schemaPath:"#/properties/members/items/properties/hungry/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"}];
 return false;
 }
 }
@@ -1087,22 +1099,22 @@ else {
 var valid8 = true;
 }
 if(valid8){
-if(data27.held !== undefined && func0.call(data27, "held")){
-let data35 = data27.held;
+if(data31.published !== undefined && func0.call(data31, "published")){
+let data35 = data31.published;
 const _errs80 = errors;
 if(!(((typeof data35 == "number") && (!(data35 % 1) && !isNaN(data35))) && (isFinite(data35)))){
-validate20.errors = [{instancePath:instancePath+"/members/" + i2+"/held",schemaPath:"#/properties/members/items/properties/held/type",keyword:"type",params:{type: "integer"},message:"must be integer"}];
+validate20.errors = [{instancePath:instancePath+"/members/" + i2+"/published",schemaPath:"#/properties/members/items/properties/published/type",keyword:"type",params:{type: "integer"},message:"must be integer"}];
 return false;
 }
 if(errors === _errs80){
 if((typeof data35 == "number") && (isFinite(data35))){
 if(data35 > 9007199254740991 || isNaN(data35)){
-validate20.errors = [{instancePath:instancePath+"/members/" + i2+"/held",schemaPath:"#/properties/members/items/properties/held/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"}];
+validate20.errors = [{instancePath:instancePath+"/members/" + i2+"/published",schemaPath:"#/properties/members/items/properties/published/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"}];
 return false;
 }
 else {
 if(data35 < 0 || isNaN(data35)){
-validate20.errors = [{instancePath:instancePath+"/members/" + i2+"/held",schemaPath:"#/properties/members/items/properties/held/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"}];
+validate20.errors = [{instancePath:instancePath+"/members/" + i2+"/published",schemaPath:"#/properties/members/items/properties/published/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"}];
 return false;
 }
 }
@@ -1114,32 +1126,140 @@ else {
 var valid8 = true;
 }
 if(valid8){
-if(data27.slowest !== undefined && func0.call(data27, "slowest")){
-let data36 = data27.slowest;
+if(data31.failed !== undefined && func0.call(data31, "failed")){
+let data36 = data31.failed;
 const _errs82 = errors;
+if(!(((typeof data36 == "number") && (!(data36 % 1) && !isNaN(data36))) && (isFinite(data36)))){
+validate20.errors = [{instancePath:instancePath+"/members/" + i2+"/failed",schemaPath:"#/properties/members/items/properties/failed/type",keyword:"type",params:{type: "integer"},message:"must be integer"}];
+return false;
+}
 if(errors === _errs82){
-if(data36 && typeof data36 == "object" && !Array.isArray(data36)){
+if((typeof data36 == "number") && (isFinite(data36))){
+if(data36 > 9007199254740991 || isNaN(data36)){
+validate20.errors = [{instancePath:instancePath+"/members/" + i2+"/failed",schemaPath:"#/properties/members/items/properties/failed/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"}];
+return false;
+}
+else {
+if(data36 < 0 || isNaN(data36)){
+validate20.errors = [{instancePath:instancePath+"/members/" + i2+"/failed",schemaPath:"#/properties/members/items/properties/failed/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"}];
+return false;
+}
+}
+}
+}
+var valid8 = _errs82 === errors;
+}
+else {
+var valid8 = true;
+}
+if(valid8){
+if(data31.workers !== undefined && func0.call(data31, "workers")){
+let data37 = data31.workers;
+const _errs84 = errors;
+if(!(((typeof data37 == "number") && (!(data37 % 1) && !isNaN(data37))) && (isFinite(data37)))){
+validate20.errors = [{instancePath:instancePath+"/members/" + i2+"/workers",schemaPath:"#/properties/members/items/properties/workers/type",keyword:"type",params:{type: "integer"},message:"must be integer"}];
+return false;
+}
+if(errors === _errs84){
+if((typeof data37 == "number") && (isFinite(data37))){
+if(data37 > 65536 || isNaN(data37)){
+validate20.errors = [{instancePath:instancePath+"/members/" + i2+"/workers",schemaPath:"#/properties/members/items/properties/workers/maximum",keyword:"maximum",params:{comparison: "<=", limit: 65536},message:"must be <= 65536"}];
+return false;
+}
+else {
+if(data37 < 0 || isNaN(data37)){
+validate20.errors = [{instancePath:instancePath+"/members/" + i2+"/workers",schemaPath:"#/properties/members/items/properties/workers/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"}];
+return false;
+}
+}
+}
+}
+var valid8 = _errs84 === errors;
+}
+else {
+var valid8 = true;
+}
+if(valid8){
+if(data31.busy !== undefined && func0.call(data31, "busy")){
+let data38 = data31.busy;
+const _errs86 = errors;
+if(!(((typeof data38 == "number") && (!(data38 % 1) && !isNaN(data38))) && (isFinite(data38)))){
+validate20.errors = [{instancePath:instancePath+"/members/" + i2+"/busy",schemaPath:"#/properties/members/items/properties/busy/type",keyword:"type",params:{type: "integer"},message:"must be integer"}];
+return false;
+}
+if(errors === _errs86){
+if((typeof data38 == "number") && (isFinite(data38))){
+if(data38 > 65536 || isNaN(data38)){
+validate20.errors = [{instancePath:instancePath+"/members/" + i2+"/busy",schemaPath:"#/properties/members/items/properties/busy/maximum",keyword:"maximum",params:{comparison: "<=", limit: 65536},message:"must be <= 65536"}];
+return false;
+}
+else {
+if(data38 < 0 || isNaN(data38)){
+validate20.errors = [{instancePath:instancePath+"/members/" + i2+"/busy",schemaPath:"#/properties/members/items/properties/busy/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"}];
+return false;
+}
+}
+}
+}
+var valid8 = _errs86 === errors;
+}
+else {
+var valid8 = true;
+}
+if(valid8){
+if(data31.held !== undefined && func0.call(data31, "held")){
+let data39 = data31.held;
+const _errs88 = errors;
+if(!(((typeof data39 == "number") && (!(data39 % 1) && !isNaN(data39))) && (isFinite(data39)))){
+validate20.errors = [{instancePath:instancePath+"/members/" + i2+"/held",schemaPath:"#/properties/members/items/properties/held/type",keyword:"type",params:{type: "integer"},message:"must be integer"}];
+return false;
+}
+if(errors === _errs88){
+if((typeof data39 == "number") && (isFinite(data39))){
+if(data39 > 9007199254740991 || isNaN(data39)){
+validate20.errors = [{instancePath:instancePath+"/members/" + i2+"/held",schemaPath:"#/properties/members/items/properties/held/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"}];
+return false;
+}
+else {
+if(data39 < 0 || isNaN(data39)){
+validate20.errors = [{instancePath:instancePath+"/members/" + i2+"/held",schemaPath:"#/properties/members/items/properties/held/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"}];
+return false;
+}
+}
+}
+}
+var valid8 = _errs88 === errors;
+}
+else {
+var valid8 = true;
+}
+if(valid8){
+if(data31.slowest !== undefined && func0.call(data31, "slowest")){
+let data40 = data31.slowest;
+const _errs90 = errors;
+if(errors === _errs90){
+if(data40 && typeof data40 == "object" && !Array.isArray(data40)){
 let missing5;
-if(((((data36.item === undefined) || (!(func0.call(data36, "item")))) && (missing5 = "item")) || (((data36.name === undefined) || (!(func0.call(data36, "name")))) && (missing5 = "name"))) || (((data36.ranMs === undefined) || (!(func0.call(data36, "ranMs")))) && (missing5 = "ranMs"))){
+if(((((data40.item === undefined) || (!(func0.call(data40, "item")))) && (missing5 = "item")) || (((data40.name === undefined) || (!(func0.call(data40, "name")))) && (missing5 = "name"))) || (((data40.ranMs === undefined) || (!(func0.call(data40, "ranMs")))) && (missing5 = "ranMs"))){
 validate20.errors = [{instancePath:instancePath+"/members/" + i2+"/slowest",schemaPath:"#/properties/members/items/properties/slowest/required",keyword:"required",params:{missingProperty: missing5},message:"must have required property '"+missing5+"'"}];
 return false;
 }
 else {
-const _errs84 = errors;
-for(const key5 of Object.keys(data36)){
+const _errs92 = errors;
+for(const key5 of Object.keys(data40)){
 if(!(((key5 === "item") || (key5 === "name")) || (key5 === "ranMs"))){
 validate20.errors = [{instancePath:instancePath+"/members/" + i2+"/slowest",schemaPath:"#/properties/members/items/properties/slowest/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key5},message:"must NOT have additional properties"}];
 return false;
 break;
 }
 }
-if(_errs84 === errors){
-if(data36.item !== undefined && func0.call(data36, "item")){
-let data37 = data36.item;
-const _errs85 = errors;
-if(errors === _errs85){
-if(typeof data37 === "string"){
-if(!pattern6.test(data37)){
+if(_errs92 === errors){
+if(data40.item !== undefined && func0.call(data40, "item")){
+let data41 = data40.item;
+const _errs93 = errors;
+if(errors === _errs93){
+if(typeof data41 === "string"){
+if(!pattern6.test(data41)){
 validate20.errors = [{instancePath:instancePath+"/members/" + i2+"/slowest/item",schemaPath:"#/properties/members/items/properties/slowest/properties/item/pattern",keyword:"pattern",params:{pattern: "^[0-9a-f]{12}$"},message:"must match pattern \""+"^[0-9a-f]{12}$"+"\""}];
 return false;
 }
@@ -1149,18 +1269,18 @@ validate20.errors = [{instancePath:instancePath+"/members/" + i2+"/slowest/item"
 return false;
 }
 }
-var valid9 = _errs85 === errors;
+var valid9 = _errs93 === errors;
 }
 else {
 var valid9 = true;
 }
 if(valid9){
-if(data36.name !== undefined && func0.call(data36, "name")){
-let data38 = data36.name;
-const _errs87 = errors;
-if(errors === _errs87){
-if(typeof data38 === "string"){
-if(!pattern5.test(data38)){
+if(data40.name !== undefined && func0.call(data40, "name")){
+let data42 = data40.name;
+const _errs95 = errors;
+if(errors === _errs95){
+if(typeof data42 === "string"){
+if(!pattern5.test(data42)){
 validate20.errors = [{instancePath:instancePath+"/members/" + i2+"/slowest/name",schemaPath:"#/properties/members/items/properties/slowest/properties/name/pattern",keyword:"pattern",params:{pattern: "^[^\\u0000]{0,64}$"},message:"must match pattern \""+"^[^\\u0000]{0,64}$"+"\""}];
 return false;
 }
@@ -1170,34 +1290,34 @@ validate20.errors = [{instancePath:instancePath+"/members/" + i2+"/slowest/name"
 return false;
 }
 }
-var valid9 = _errs87 === errors;
+var valid9 = _errs95 === errors;
 }
 else {
 var valid9 = true;
 }
 if(valid9){
-if(data36.ranMs !== undefined && func0.call(data36, "ranMs")){
-let data39 = data36.ranMs;
-const _errs89 = errors;
-if(!(((typeof data39 == "number") && (!(data39 % 1) && !isNaN(data39))) && (isFinite(data39)))){
+if(data40.ranMs !== undefined && func0.call(data40, "ranMs")){
+let data43 = data40.ranMs;
+const _errs97 = errors;
+if(!(((typeof data43 == "number") && (!(data43 % 1) && !isNaN(data43))) && (isFinite(data43)))){
 validate20.errors = [{instancePath:instancePath+"/members/" + i2+"/slowest/ranMs",schemaPath:"#/properties/members/items/properties/slowest/properties/ranMs/type",keyword:"type",params:{type: "integer"},message:"must be integer"}];
 return false;
 }
-if(errors === _errs89){
-if((typeof data39 == "number") && (isFinite(data39))){
-if(data39 > 9007199254740991 || isNaN(data39)){
+if(errors === _errs97){
+if((typeof data43 == "number") && (isFinite(data43))){
+if(data43 > 9007199254740991 || isNaN(data43)){
 validate20.errors = [{instancePath:instancePath+"/members/" + i2+"/slowest/ranMs",schemaPath:"#/properties/members/items/properties/slowest/properties/ranMs/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"}];
 return false;
 }
 else {
-if(data39 < 0 || isNaN(data39)){
+if(data43 < 0 || isNaN(data43)){
 validate20.errors = [{instancePath:instancePath+"/members/" + i2+"/slowest/ranMs",schemaPath:"#/properties/members/items/properties/slowest/properties/ranMs/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"}];
 return false;
 }
 }
 }
 }
-var valid9 = _errs89 === errors;
+var valid9 = _errs97 === errors;
 }
 else {
 var valid9 = true;
@@ -1212,7 +1332,7 @@ validate20.errors = [{instancePath:instancePath+"/members/" + i2+"/slowest",sche
 return false;
 }
 }
-var valid8 = _errs82 === errors;
+var valid8 = _errs90 === errors;
 }
 else {
 var valid8 = true;
@@ -1233,7 +1353,7 @@ validate20.errors = [{instancePath:instancePath+"/members/" + i2,schemaPath:"#/p
 return false;
 }
 }
-var valid7 = _errs63 === errors;
+var valid7 = _errs71 === errors;
 if(!valid7){
 break;
 }
@@ -1245,18 +1365,18 @@ validate20.errors = [{instancePath:instancePath+"/members",schemaPath:"#/propert
 return false;
 }
 }
-var valid0 = _errs61 === errors;
+var valid0 = _errs69 === errors;
 }
 else {
 var valid0 = true;
 }
 if(valid0){
 if(data.digest !== undefined && func0.call(data, "digest")){
-let data40 = data.digest;
-const _errs91 = errors;
-if(errors === _errs91){
-if(typeof data40 === "string"){
-if(!pattern4.test(data40)){
+let data44 = data.digest;
+const _errs99 = errors;
+if(errors === _errs99){
+if(typeof data44 === "string"){
+if(!pattern4.test(data44)){
 validate20.errors = [{instancePath:instancePath+"/digest",schemaPath:"#/properties/digest/pattern",keyword:"pattern",params:{pattern: "^[0-9a-f]{64}$"},message:"must match pattern \""+"^[0-9a-f]{64}$"+"\""}];
 return false;
 }
@@ -1266,10 +1386,11 @@ validate20.errors = [{instancePath:instancePath+"/digest",schemaPath:"#/properti
 return false;
 }
 }
-var valid0 = _errs91 === errors;
+var valid0 = _errs99 === errors;
 }
 else {
 var valid0 = true;
+}
 }
 }
 }

@@ -20,9 +20,13 @@ shards: number
  * Root tells the round of the job.
  */
 round?: number
+/**
+ * Selection of the job, as root has opened it; 0: the job has none.
+ */
+selection?: number
 }
 
-const schema31 = {"$schema":"https://json-schema.org/draft/2020-12/schema","$id":"flockstep-payload-barrier-v1","title":"PayloadBarrier","description":"Exchange phases at which every master says whether its own part succeeded.","type":"object","additionalProperties":false,"required":["schema","rank","code","error","shards"],"properties":{"schema":{"const":"flockstep-payload-barrier-v1","type":"string"},"rank":{"type":"integer","minimum":0,"maximum":65535},"code":{"type":"string","pattern":"^(E_[A-Z_]{1,40})?$","description":"Empty when its part succeeded."},"error":{"type":"string","pattern":"^[^\\u0000]{0,512}$"},"shards":{"type":"integer","minimum":0,"maximum":64,"description":"Root tells the shards of the job; 0 from everybody else."},"round":{"type":"integer","minimum":1,"maximum":4294967295,"description":"Root tells the round of the job."}}};
+const schema31 = {"$schema":"https://json-schema.org/draft/2020-12/schema","$id":"flockstep-payload-barrier-v1","title":"PayloadBarrier","description":"Exchange phases at which every master says whether its own part succeeded.","type":"object","additionalProperties":false,"required":["schema","rank","code","error","shards"],"properties":{"schema":{"const":"flockstep-payload-barrier-v1","type":"string"},"rank":{"type":"integer","minimum":0,"maximum":65535},"code":{"type":"string","pattern":"^(E_[A-Z_]{1,40})?$","description":"Empty when its part succeeded."},"error":{"type":"string","pattern":"^[^\\u0000]{0,512}$"},"shards":{"type":"integer","minimum":0,"maximum":64,"description":"Root tells the shards of the job; 0 from everybody else."},"round":{"type":"integer","minimum":1,"maximum":4294967295,"description":"Root tells the round of the job."},"selection":{"type":"integer","minimum":0,"maximum":2147483647,"description":"Selection of the job, as root has opened it; 0: the job has none."}}};
 const func0 = Object.prototype.hasOwnProperty;
 const pattern4 = new RegExp("^(E_[A-Z_]{1,40})?$", "u");
 const pattern5 = new RegExp("^[^\\u0000]{0,512}$", "u");
@@ -48,7 +52,7 @@ return false;
 else {
 const _errs1 = errors;
 for(const key0 of Object.keys(data)){
-if(!((((((key0 === "schema") || (key0 === "rank")) || (key0 === "code")) || (key0 === "error")) || (key0 === "shards")) || (key0 === "round"))){
+if(!(((((((key0 === "schema") || (key0 === "rank")) || (key0 === "code")) || (key0 === "error")) || (key0 === "shards")) || (key0 === "round")) || (key0 === "selection"))){
 validate20.errors = [{instancePath,schemaPath:"#/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key0},message:"must NOT have additional properties"}];
 return false;
 break;
@@ -193,6 +197,34 @@ var valid0 = _errs12 === errors;
 }
 else {
 var valid0 = true;
+}
+if(valid0){
+if(data.selection !== undefined && func0.call(data, "selection")){
+let data6 = data.selection;
+const _errs14 = errors;
+if(!(((typeof data6 == "number") && (!(data6 % 1) && !isNaN(data6))) && (isFinite(data6)))){
+validate20.errors = [{instancePath:instancePath+"/selection",schemaPath:"#/properties/selection/type",keyword:"type",params:{type: "integer"},message:"must be integer"}];
+return false;
+}
+if(errors === _errs14){
+if((typeof data6 == "number") && (isFinite(data6))){
+if(data6 > 2147483647 || isNaN(data6)){
+validate20.errors = [{instancePath:instancePath+"/selection",schemaPath:"#/properties/selection/maximum",keyword:"maximum",params:{comparison: "<=", limit: 2147483647},message:"must be <= 2147483647"}];
+return false;
+}
+else {
+if(data6 < 0 || isNaN(data6)){
+validate20.errors = [{instancePath:instancePath+"/selection",schemaPath:"#/properties/selection/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"}];
+return false;
+}
+}
+}
+}
+var valid0 = _errs14 === errors;
+}
+else {
+var valid0 = true;
+}
 }
 }
 }

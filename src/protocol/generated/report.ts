@@ -52,6 +52,18 @@ published: number
 failed: number
 remaining: number
 /**
+ * Open or failed items outside the selection. The other counts leave them out.
+ */
+setAside?: number
+/**
+ * Items among the published ones that this run does not name.
+ */
+earlier?: number
+/**
+ * Not all inputs have been listed: the job may have more items than are counted.
+ */
+incomplete?: true
+/**
  * At most 100 of them.
  */
 failedItems: {
@@ -152,7 +164,7 @@ totalElapsedSeconds: number
 } | null)
 }
 
-const schema31 = {"$schema":"https://json-schema.org/draft/2020-12/schema","$id":"flockstep-report-v1","title":"Report","description":"Final report of a run: the one object that --json prints on standard output.","type":"object","additionalProperties":false,"required":["schema","exitCode","error","rank","epoch","run","view","resumed","masters","clients","verified","syntheticTopology","generation","transcript","scope","items","published","failed","remaining","failedItems","attempts","staleRefused","duplicatesRefused","perMaster","quiescence","elapsedSeconds","renewals"],"properties":{"schema":{"const":"flockstep-report-v1","type":"string"},"exitCode":{"description":"Exit status of the process that prints this.","type":"integer","minimum":0,"maximum":255},"error":{"description":"Why it did not come to an end; null when it did, failed items or not.","anyOf":[{"type":"null"},{"type":"object","additionalProperties":false,"required":["code","message"],"properties":{"code":{"type":"string","pattern":"^E_[A-Z_]{1,40}$"},"message":{"type":"string"}}}]},"rank":{"description":"Rank of the master that reports; null when it never joined a view.","anyOf":[{"type":"null"},{"type":"integer","minimum":0,"maximum":65535}]},"epoch":{"anyOf":[{"type":"null"},{"type":"string","pattern":"^[0-9a-f]{64}$"}]},"run":{"type":"string"},"view":{"anyOf":[{"type":"null"},{"type":"integer","minimum":0,"maximum":9007199254740991}]},"resumed":{"type":"boolean"},"masters":{"type":"integer","minimum":0,"maximum":65536},"clients":{"description":"Distinct clients of the file system; 0 when no proof was attempted.","type":"integer","minimum":0,"maximum":65536},"verified":{"description":"The lock was proved to exclude across two or more clients.","type":"boolean"},"syntheticTopology":{"type":"boolean"},"generation":{"type":"string","pattern":"^(|0|[1-9][0-9]{0,18})$"},"transcript":{"type":"string","pattern":"^(|[0-9a-f]{64})$"},"scope":{"type":"string"},"items":{"description":"Items of the job: published + failed + remaining.","type":"integer","minimum":0,"maximum":9007199254740991},"published":{"description":"Items of the job that are done, in this run or an earlier one, each once.","type":"integer","minimum":0,"maximum":9007199254740991},"failed":{"description":"Items of the job that failed as often as allowed.","type":"integer","minimum":0,"maximum":9007199254740991},"remaining":{"type":"integer","minimum":0,"maximum":9007199254740991},"failedItems":{"description":"At most 100 of them.","type":"array","items":{"type":"object","additionalProperties":false,"required":["item","name","reason"],"properties":{"item":{"type":"string"},"name":{"anyOf":[{"type":"null"},{"type":"string"}]},"reason":{"type":"string"}}}},"refusedInputs":{"description":"Inputs that could not be taken, in this run: at most 100 of them. perMaster counts all.","type":"array","maxItems":100,"items":{"type":"object","additionalProperties":false,"required":["name","reason"],"properties":{"name":{"type":"string"},"reason":{"type":"string"}}}},"attempts":{"description":"Executions of the command in this run, by the masters in perMaster.","type":"integer","minimum":0,"maximum":9007199254740991},"staleRefused":{"description":"Completions under an old token that were refused, in this run.","type":"integer","minimum":0,"maximum":9007199254740991},"duplicatesRefused":{"description":"Publications refused because another result was visible, in this run.","type":"integer","minimum":0,"maximum":9007199254740991},"perMaster":{"description":"This run only, in rank order; masters that could not be asked any more are missing.","type":"array","items":{"type":"object","additionalProperties":false,"required":["rank","host","client","workers","attempts","published","failed","adopted","imported","refusedInputs","staleRefused","duplicatesRefused","busyMs","shutdownClean"],"properties":{"rank":{"type":"integer","minimum":0,"maximum":65535},"host":{"type":"string"},"client":{"type":"string"},"workers":{"type":"integer","minimum":0,"maximum":9007199254740991},"attempts":{"type":"integer","minimum":0,"maximum":9007199254740991},"published":{"type":"integer","minimum":0,"maximum":9007199254740991},"failed":{"type":"integer","minimum":0,"maximum":9007199254740991},"adopted":{"type":"integer","minimum":0,"maximum":9007199254740991},"imported":{"type":"integer","minimum":0,"maximum":9007199254740991},"refusedInputs":{"type":"integer","minimum":0,"maximum":9007199254740991},"staleRefused":{"type":"integer","minimum":0,"maximum":9007199254740991},"duplicatesRefused":{"type":"integer","minimum":0,"maximum":9007199254740991},"busyMs":{"type":"integer","minimum":0,"maximum":9007199254740991},"shutdownClean":{"type":"boolean"}}}},"quiescence":{"description":"Proof that no work was left anywhere; null when the run ended before it.","anyOf":[{"type":"null"},{"type":"object","additionalProperties":false,"required":["token","ledger","positions","votes"],"properties":{"token":{"type":"string"},"ledger":{"type":"string"},"positions":{"type":"array","items":{"type":"integer","minimum":0,"maximum":9007199254740991}},"votes":{"type":"integer","minimum":0,"maximum":65536}}}]},"elapsedSeconds":{"type":"number","minimum":0},"renewals":{"anyOf":[{"description":"What the renewals of one master have come to: in its last view, and in those before.","type":"object","additionalProperties":false,"required":["schema","intervalSeconds","jitterFraction","maximumIntervalSeconds","lastScheduledIntervalSeconds","nextScheduledIntervalSeconds","timeoutSeconds","generation","inFlightGeneration","attempts","successes","failures","totalElapsedSeconds","lastElapsedSeconds","earlier"],"properties":{"schema":{"const":"flockstep-renewal-metrics-v1","type":"string"},"intervalSeconds":{"type":"number","minimum":0},"jitterFraction":{"type":"number","minimum":0,"maximum":0.5},"maximumIntervalSeconds":{"type":"number","minimum":0},"lastScheduledIntervalSeconds":{"type":"number","minimum":0,"description":"0 before the first renewal."},"nextScheduledIntervalSeconds":{"anyOf":[{"type":"null","description":"There is no generation left."},{"type":"number","minimum":0}]},"timeoutSeconds":{"type":"number","exclusiveMinimum":0},"generation":{"type":"string","pattern":"^(0|[1-9][0-9]{0,18})$","description":"Last finished one, renewed or failed."},"inFlightGeneration":{"type":"string","pattern":"^(0|[1-9][0-9]{0,18})$","description":"\"0\" when none is in progress."},"attempts":{"type":"integer","minimum":0,"maximum":9007199254740991},"successes":{"type":"integer","minimum":0,"maximum":9007199254740991},"failures":{"type":"integer","minimum":0,"maximum":9007199254740991},"totalElapsedSeconds":{"type":"number","minimum":0},"lastElapsedSeconds":{"type":"number","minimum":0},"earlier":{"type":"object","description":"What they came to in the earlier views of this master's life: generations begin anew in each.","additionalProperties":false,"required":["views","attempts","successes","failures","totalElapsedSeconds"],"properties":{"views":{"type":"integer","minimum":0,"maximum":9007199254740991,"description":"Earlier views in which there was something to renew."},"attempts":{"type":"integer","minimum":0,"maximum":9007199254740991},"successes":{"type":"integer","minimum":0,"maximum":9007199254740991},"failures":{"type":"integer","minimum":0,"maximum":9007199254740991},"totalElapsedSeconds":{"type":"number","minimum":0}}}}},{"type":"null"}],"description":"What the renewals of the lock's proof came to on this master; null when there were none to make."}}};
+const schema31 = {"$schema":"https://json-schema.org/draft/2020-12/schema","$id":"flockstep-report-v1","title":"Report","description":"Final report of a run: the one object that --json prints on standard output.","type":"object","additionalProperties":false,"required":["schema","exitCode","error","rank","epoch","run","view","resumed","masters","clients","verified","syntheticTopology","generation","transcript","scope","items","published","failed","remaining","failedItems","attempts","staleRefused","duplicatesRefused","perMaster","quiescence","elapsedSeconds","renewals"],"properties":{"schema":{"const":"flockstep-report-v1","type":"string"},"exitCode":{"description":"Exit status of the process that prints this.","type":"integer","minimum":0,"maximum":255},"error":{"description":"Why it did not come to an end; null when it did, failed items or not.","anyOf":[{"type":"null"},{"type":"object","additionalProperties":false,"required":["code","message"],"properties":{"code":{"type":"string","pattern":"^E_[A-Z_]{1,40}$"},"message":{"type":"string"}}}]},"rank":{"description":"Rank of the master that reports; null when it never joined a view.","anyOf":[{"type":"null"},{"type":"integer","minimum":0,"maximum":65535}]},"epoch":{"anyOf":[{"type":"null"},{"type":"string","pattern":"^[0-9a-f]{64}$"}]},"run":{"type":"string"},"view":{"anyOf":[{"type":"null"},{"type":"integer","minimum":0,"maximum":9007199254740991}]},"resumed":{"type":"boolean"},"masters":{"type":"integer","minimum":0,"maximum":65536},"clients":{"description":"Distinct clients of the file system; 0 when no proof was attempted.","type":"integer","minimum":0,"maximum":65536},"verified":{"description":"The lock was proved to exclude across two or more clients.","type":"boolean"},"syntheticTopology":{"type":"boolean"},"generation":{"type":"string","pattern":"^(|0|[1-9][0-9]{0,18})$"},"transcript":{"type":"string","pattern":"^(|[0-9a-f]{64})$"},"scope":{"type":"string"},"items":{"description":"Items of the job: published + failed + remaining.","type":"integer","minimum":0,"maximum":9007199254740991},"published":{"description":"Items of the job that are done, in this run or an earlier one, each once.","type":"integer","minimum":0,"maximum":9007199254740991},"failed":{"description":"Items of the job that failed as often as allowed.","type":"integer","minimum":0,"maximum":9007199254740991},"remaining":{"type":"integer","minimum":0,"maximum":9007199254740991},"setAside":{"type":"integer","minimum":1,"maximum":9007199254740991,"description":"Open or failed items outside the selection. The other counts leave them out."},"earlier":{"type":"integer","minimum":1,"maximum":9007199254740991,"description":"Items among the published ones that this run does not name."},"incomplete":{"type":"boolean","const":true,"description":"Not all inputs have been listed: the job may have more items than are counted."},"failedItems":{"description":"At most 100 of them.","type":"array","items":{"type":"object","additionalProperties":false,"required":["item","name","reason"],"properties":{"item":{"type":"string"},"name":{"anyOf":[{"type":"null"},{"type":"string"}]},"reason":{"type":"string"}}}},"refusedInputs":{"description":"Inputs that could not be taken, in this run: at most 100 of them. perMaster counts all.","type":"array","maxItems":100,"items":{"type":"object","additionalProperties":false,"required":["name","reason"],"properties":{"name":{"type":"string"},"reason":{"type":"string"}}}},"attempts":{"description":"Executions of the command in this run, by the masters in perMaster.","type":"integer","minimum":0,"maximum":9007199254740991},"staleRefused":{"description":"Completions under an old token that were refused, in this run.","type":"integer","minimum":0,"maximum":9007199254740991},"duplicatesRefused":{"description":"Publications refused because another result was visible, in this run.","type":"integer","minimum":0,"maximum":9007199254740991},"perMaster":{"description":"This run only, in rank order; masters that could not be asked any more are missing.","type":"array","items":{"type":"object","additionalProperties":false,"required":["rank","host","client","workers","attempts","published","failed","adopted","imported","refusedInputs","staleRefused","duplicatesRefused","busyMs","shutdownClean"],"properties":{"rank":{"type":"integer","minimum":0,"maximum":65535},"host":{"type":"string"},"client":{"type":"string"},"workers":{"type":"integer","minimum":0,"maximum":9007199254740991},"attempts":{"type":"integer","minimum":0,"maximum":9007199254740991},"published":{"type":"integer","minimum":0,"maximum":9007199254740991},"failed":{"type":"integer","minimum":0,"maximum":9007199254740991},"adopted":{"type":"integer","minimum":0,"maximum":9007199254740991},"imported":{"type":"integer","minimum":0,"maximum":9007199254740991},"refusedInputs":{"type":"integer","minimum":0,"maximum":9007199254740991},"staleRefused":{"type":"integer","minimum":0,"maximum":9007199254740991},"duplicatesRefused":{"type":"integer","minimum":0,"maximum":9007199254740991},"busyMs":{"type":"integer","minimum":0,"maximum":9007199254740991},"shutdownClean":{"type":"boolean"}}}},"quiescence":{"description":"Proof that no work was left anywhere; null when the run ended before it.","anyOf":[{"type":"null"},{"type":"object","additionalProperties":false,"required":["token","ledger","positions","votes"],"properties":{"token":{"type":"string"},"ledger":{"type":"string"},"positions":{"type":"array","items":{"type":"integer","minimum":0,"maximum":9007199254740991}},"votes":{"type":"integer","minimum":0,"maximum":65536}}}]},"elapsedSeconds":{"type":"number","minimum":0},"renewals":{"anyOf":[{"description":"What the renewals of one master have come to: in its last view, and in those before.","type":"object","additionalProperties":false,"required":["schema","intervalSeconds","jitterFraction","maximumIntervalSeconds","lastScheduledIntervalSeconds","nextScheduledIntervalSeconds","timeoutSeconds","generation","inFlightGeneration","attempts","successes","failures","totalElapsedSeconds","lastElapsedSeconds","earlier"],"properties":{"schema":{"const":"flockstep-renewal-metrics-v1","type":"string"},"intervalSeconds":{"type":"number","minimum":0},"jitterFraction":{"type":"number","minimum":0,"maximum":0.5},"maximumIntervalSeconds":{"type":"number","minimum":0},"lastScheduledIntervalSeconds":{"type":"number","minimum":0,"description":"0 before the first renewal."},"nextScheduledIntervalSeconds":{"anyOf":[{"type":"null","description":"There is no generation left."},{"type":"number","minimum":0}]},"timeoutSeconds":{"type":"number","exclusiveMinimum":0},"generation":{"type":"string","pattern":"^(0|[1-9][0-9]{0,18})$","description":"Last finished one, renewed or failed."},"inFlightGeneration":{"type":"string","pattern":"^(0|[1-9][0-9]{0,18})$","description":"\"0\" when none is in progress."},"attempts":{"type":"integer","minimum":0,"maximum":9007199254740991},"successes":{"type":"integer","minimum":0,"maximum":9007199254740991},"failures":{"type":"integer","minimum":0,"maximum":9007199254740991},"totalElapsedSeconds":{"type":"number","minimum":0},"lastElapsedSeconds":{"type":"number","minimum":0},"earlier":{"type":"object","description":"What they came to in the earlier views of this master's life: generations begin anew in each.","additionalProperties":false,"required":["views","attempts","successes","failures","totalElapsedSeconds"],"properties":{"views":{"type":"integer","minimum":0,"maximum":9007199254740991,"description":"Earlier views in which there was something to renew."},"attempts":{"type":"integer","minimum":0,"maximum":9007199254740991},"successes":{"type":"integer","minimum":0,"maximum":9007199254740991},"failures":{"type":"integer","minimum":0,"maximum":9007199254740991},"totalElapsedSeconds":{"type":"number","minimum":0}}}}},{"type":"null"}],"description":"What the renewals of the lock's proof came to on this master; null when there were none to make."}}};
 const func0 = Object.prototype.hasOwnProperty;
 const pattern4 = new RegExp("^E_[A-Z_]{1,40}$", "u");
 const pattern5 = new RegExp("^[0-9a-f]{64}$", "u");
@@ -886,52 +898,123 @@ else {
 var valid0 = true;
 }
 if(valid0){
-if(data.failedItems !== undefined && func0.call(data, "failedItems")){
-let data21 = data.failedItems;
+if(data.setAside !== undefined && func0.call(data, "setAside")){
+let data21 = data.setAside;
 const _errs61 = errors;
+if(!(((typeof data21 == "number") && (!(data21 % 1) && !isNaN(data21))) && (isFinite(data21)))){
+validate20.errors = [{instancePath:instancePath+"/setAside",schemaPath:"#/properties/setAside/type",keyword:"type",params:{type: "integer"},message:"must be integer"}];
+return false;
+}
 if(errors === _errs61){
-if(Array.isArray(data21)){
-var valid6 = true;
-const len0 = data21.length;
-for(let i0=0; i0<len0; i0++){
-let data22 = data21[i0];
+if((typeof data21 == "number") && (isFinite(data21))){
+if(data21 > 9007199254740991 || isNaN(data21)){
+validate20.errors = [{instancePath:instancePath+"/setAside",schemaPath:"#/properties/setAside/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"}];
+return false;
+}
+else {
+if(data21 < 1 || isNaN(data21)){
+validate20.errors = [{instancePath:instancePath+"/setAside",schemaPath:"#/properties/setAside/minimum",keyword:"minimum",params:{comparison: ">=", limit: 1},message:"must be >= 1"}];
+return false;
+}
+}
+}
+}
+var valid0 = _errs61 === errors;
+}
+else {
+var valid0 = true;
+}
+if(valid0){
+if(data.earlier !== undefined && func0.call(data, "earlier")){
+let data22 = data.earlier;
 const _errs63 = errors;
+if(!(((typeof data22 == "number") && (!(data22 % 1) && !isNaN(data22))) && (isFinite(data22)))){
+validate20.errors = [{instancePath:instancePath+"/earlier",schemaPath:"#/properties/earlier/type",keyword:"type",params:{type: "integer"},message:"must be integer"}];
+return false;
+}
 if(errors === _errs63){
-if(data22 && typeof data22 == "object" && !Array.isArray(data22)){
+if((typeof data22 == "number") && (isFinite(data22))){
+if(data22 > 9007199254740991 || isNaN(data22)){
+validate20.errors = [{instancePath:instancePath+"/earlier",schemaPath:"#/properties/earlier/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"}];
+return false;
+}
+else {
+if(data22 < 1 || isNaN(data22)){
+validate20.errors = [{instancePath:instancePath+"/earlier",schemaPath:"#/properties/earlier/minimum",keyword:"minimum",params:{comparison: ">=", limit: 1},message:"must be >= 1"}];
+return false;
+}
+}
+}
+}
+var valid0 = _errs63 === errors;
+}
+else {
+var valid0 = true;
+}
+if(valid0){
+if(data.incomplete !== undefined && func0.call(data, "incomplete")){
+let data23 = data.incomplete;
+const _errs65 = errors;
+if(typeof data23 !== "boolean"){
+validate20.errors = [{instancePath:instancePath+"/incomplete",schemaPath:"#/properties/incomplete/type",keyword:"type",params:{type: "boolean"},message:"must be boolean"}];
+return false;
+}
+if(true !== data23){
+validate20.errors = [{instancePath:instancePath+"/incomplete",schemaPath:"#/properties/incomplete/const",keyword:"const",params:{allowedValue: true},message:"must be equal to constant"}];
+return false;
+}
+var valid0 = _errs65 === errors;
+}
+else {
+var valid0 = true;
+}
+if(valid0){
+if(data.failedItems !== undefined && func0.call(data, "failedItems")){
+let data24 = data.failedItems;
+const _errs67 = errors;
+if(errors === _errs67){
+if(Array.isArray(data24)){
+var valid6 = true;
+const len0 = data24.length;
+for(let i0=0; i0<len0; i0++){
+let data25 = data24[i0];
+const _errs69 = errors;
+if(errors === _errs69){
+if(data25 && typeof data25 == "object" && !Array.isArray(data25)){
 let missing2;
-if(((((data22.item === undefined) || (!(func0.call(data22, "item")))) && (missing2 = "item")) || (((data22.name === undefined) || (!(func0.call(data22, "name")))) && (missing2 = "name"))) || (((data22.reason === undefined) || (!(func0.call(data22, "reason")))) && (missing2 = "reason"))){
+if(((((data25.item === undefined) || (!(func0.call(data25, "item")))) && (missing2 = "item")) || (((data25.name === undefined) || (!(func0.call(data25, "name")))) && (missing2 = "name"))) || (((data25.reason === undefined) || (!(func0.call(data25, "reason")))) && (missing2 = "reason"))){
 validate20.errors = [{instancePath:instancePath+"/failedItems/" + i0,schemaPath:"#/properties/failedItems/items/required",keyword:"required",params:{missingProperty: missing2},message:"must have required property '"+missing2+"'"}];
 return false;
 }
 else {
-const _errs65 = errors;
-for(const key2 of Object.keys(data22)){
+const _errs71 = errors;
+for(const key2 of Object.keys(data25)){
 if(!(((key2 === "item") || (key2 === "name")) || (key2 === "reason"))){
 validate20.errors = [{instancePath:instancePath+"/failedItems/" + i0,schemaPath:"#/properties/failedItems/items/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key2},message:"must NOT have additional properties"}];
 return false;
 break;
 }
 }
-if(_errs65 === errors){
-if(data22.item !== undefined && func0.call(data22, "item")){
-const _errs66 = errors;
-if(typeof data22.item !== "string"){
+if(_errs71 === errors){
+if(data25.item !== undefined && func0.call(data25, "item")){
+const _errs72 = errors;
+if(typeof data25.item !== "string"){
 validate20.errors = [{instancePath:instancePath+"/failedItems/" + i0+"/item",schemaPath:"#/properties/failedItems/items/properties/item/type",keyword:"type",params:{type: "string"},message:"must be string"}];
 return false;
 }
-var valid7 = _errs66 === errors;
+var valid7 = _errs72 === errors;
 }
 else {
 var valid7 = true;
 }
 if(valid7){
-if(data22.name !== undefined && func0.call(data22, "name")){
-let data24 = data22.name;
-const _errs68 = errors;
-const _errs69 = errors;
+if(data25.name !== undefined && func0.call(data25, "name")){
+let data27 = data25.name;
+const _errs74 = errors;
+const _errs75 = errors;
 let valid8 = false;
-const _errs70 = errors;
-if(data24 !== null){
+const _errs76 = errors;
+if(data27 !== null){
 const err22 = {instancePath:instancePath+"/failedItems/" + i0+"/name",schemaPath:"#/properties/failedItems/items/properties/name/anyOf/0/type",keyword:"type",params:{type: "null"},message:"must be null"};
 if(vErrors === null){
 vErrors = [err22];
@@ -941,10 +1024,10 @@ vErrors.push(err22);
 }
 errors++;
 }
-var _valid4 = _errs70 === errors;
+var _valid4 = _errs76 === errors;
 valid8 = valid8 || _valid4;
-const _errs72 = errors;
-if(typeof data24 !== "string"){
+const _errs78 = errors;
+if(typeof data27 !== "string"){
 const err23 = {instancePath:instancePath+"/failedItems/" + i0+"/name",schemaPath:"#/properties/failedItems/items/properties/name/anyOf/1/type",keyword:"type",params:{type: "string"},message:"must be string"};
 if(vErrors === null){
 vErrors = [err23];
@@ -954,7 +1037,7 @@ vErrors.push(err23);
 }
 errors++;
 }
-var _valid4 = _errs72 === errors;
+var _valid4 = _errs78 === errors;
 valid8 = valid8 || _valid4;
 if(!valid8){
 const err24 = {instancePath:instancePath+"/failedItems/" + i0+"/name",schemaPath:"#/properties/failedItems/items/properties/name/anyOf",keyword:"anyOf",params:{},message:"must match a schema in anyOf"};
@@ -969,29 +1052,29 @@ validate20.errors = vErrors;
 return false;
 }
 else {
-errors = _errs69;
+errors = _errs75;
 if(vErrors !== null){
-if(_errs69){
-vErrors.length = _errs69;
+if(_errs75){
+vErrors.length = _errs75;
 }
 else {
 vErrors = null;
 }
 }
 }
-var valid7 = _errs68 === errors;
+var valid7 = _errs74 === errors;
 }
 else {
 var valid7 = true;
 }
 if(valid7){
-if(data22.reason !== undefined && func0.call(data22, "reason")){
-const _errs74 = errors;
-if(typeof data22.reason !== "string"){
+if(data25.reason !== undefined && func0.call(data25, "reason")){
+const _errs80 = errors;
+if(typeof data25.reason !== "string"){
 validate20.errors = [{instancePath:instancePath+"/failedItems/" + i0+"/reason",schemaPath:"#/properties/failedItems/items/properties/reason/type",keyword:"type",params:{type: "string"},message:"must be string"}];
 return false;
 }
-var valid7 = _errs74 === errors;
+var valid7 = _errs80 === errors;
 }
 else {
 var valid7 = true;
@@ -1006,7 +1089,7 @@ validate20.errors = [{instancePath:instancePath+"/failedItems/" + i0,schemaPath:
 return false;
 }
 }
-var valid6 = _errs63 === errors;
+var valid6 = _errs69 === errors;
 if(!valid6){
 break;
 }
@@ -1017,63 +1100,63 @@ validate20.errors = [{instancePath:instancePath+"/failedItems",schemaPath:"#/pro
 return false;
 }
 }
-var valid0 = _errs61 === errors;
+var valid0 = _errs67 === errors;
 }
 else {
 var valid0 = true;
 }
 if(valid0){
 if(data.refusedInputs !== undefined && func0.call(data, "refusedInputs")){
-let data26 = data.refusedInputs;
-const _errs76 = errors;
-if(errors === _errs76){
-if(Array.isArray(data26)){
-if(data26.length > 100){
+let data29 = data.refusedInputs;
+const _errs82 = errors;
+if(errors === _errs82){
+if(Array.isArray(data29)){
+if(data29.length > 100){
 validate20.errors = [{instancePath:instancePath+"/refusedInputs",schemaPath:"#/properties/refusedInputs/maxItems",keyword:"maxItems",params:{limit: 100},message:"must NOT have more than 100 items"}];
 return false;
 }
 else {
 var valid9 = true;
-const len1 = data26.length;
+const len1 = data29.length;
 for(let i1=0; i1<len1; i1++){
-let data27 = data26[i1];
-const _errs78 = errors;
-if(errors === _errs78){
-if(data27 && typeof data27 == "object" && !Array.isArray(data27)){
+let data30 = data29[i1];
+const _errs84 = errors;
+if(errors === _errs84){
+if(data30 && typeof data30 == "object" && !Array.isArray(data30)){
 let missing3;
-if((((data27.name === undefined) || (!(func0.call(data27, "name")))) && (missing3 = "name")) || (((data27.reason === undefined) || (!(func0.call(data27, "reason")))) && (missing3 = "reason"))){
+if((((data30.name === undefined) || (!(func0.call(data30, "name")))) && (missing3 = "name")) || (((data30.reason === undefined) || (!(func0.call(data30, "reason")))) && (missing3 = "reason"))){
 validate20.errors = [{instancePath:instancePath+"/refusedInputs/" + i1,schemaPath:"#/properties/refusedInputs/items/required",keyword:"required",params:{missingProperty: missing3},message:"must have required property '"+missing3+"'"}];
 return false;
 }
 else {
-const _errs80 = errors;
-for(const key3 of Object.keys(data27)){
+const _errs86 = errors;
+for(const key3 of Object.keys(data30)){
 if(!((key3 === "name") || (key3 === "reason"))){
 validate20.errors = [{instancePath:instancePath+"/refusedInputs/" + i1,schemaPath:"#/properties/refusedInputs/items/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key3},message:"must NOT have additional properties"}];
 return false;
 break;
 }
 }
-if(_errs80 === errors){
-if(data27.name !== undefined && func0.call(data27, "name")){
-const _errs81 = errors;
-if(typeof data27.name !== "string"){
+if(_errs86 === errors){
+if(data30.name !== undefined && func0.call(data30, "name")){
+const _errs87 = errors;
+if(typeof data30.name !== "string"){
 validate20.errors = [{instancePath:instancePath+"/refusedInputs/" + i1+"/name",schemaPath:"#/properties/refusedInputs/items/properties/name/type",keyword:"type",params:{type: "string"},message:"must be string"}];
 return false;
 }
-var valid10 = _errs81 === errors;
+var valid10 = _errs87 === errors;
 }
 else {
 var valid10 = true;
 }
 if(valid10){
-if(data27.reason !== undefined && func0.call(data27, "reason")){
-const _errs83 = errors;
-if(typeof data27.reason !== "string"){
+if(data30.reason !== undefined && func0.call(data30, "reason")){
+const _errs89 = errors;
+if(typeof data30.reason !== "string"){
 validate20.errors = [{instancePath:instancePath+"/refusedInputs/" + i1+"/reason",schemaPath:"#/properties/refusedInputs/items/properties/reason/type",keyword:"type",params:{type: "string"},message:"must be string"}];
 return false;
 }
-var valid10 = _errs83 === errors;
+var valid10 = _errs89 === errors;
 }
 else {
 var valid10 = true;
@@ -1087,7 +1170,7 @@ validate20.errors = [{instancePath:instancePath+"/refusedInputs/" + i1,schemaPat
 return false;
 }
 }
-var valid9 = _errs78 === errors;
+var valid9 = _errs84 === errors;
 if(!valid9){
 break;
 }
@@ -1099,187 +1182,136 @@ validate20.errors = [{instancePath:instancePath+"/refusedInputs",schemaPath:"#/p
 return false;
 }
 }
-var valid0 = _errs76 === errors;
+var valid0 = _errs82 === errors;
 }
 else {
 var valid0 = true;
 }
 if(valid0){
 if(data.attempts !== undefined && func0.call(data, "attempts")){
-let data30 = data.attempts;
-const _errs85 = errors;
-if(!(((typeof data30 == "number") && (!(data30 % 1) && !isNaN(data30))) && (isFinite(data30)))){
+let data33 = data.attempts;
+const _errs91 = errors;
+if(!(((typeof data33 == "number") && (!(data33 % 1) && !isNaN(data33))) && (isFinite(data33)))){
 validate20.errors = [{instancePath:instancePath+"/attempts",schemaPath:"#/properties/attempts/type",keyword:"type",params:{type: "integer"},message:"must be integer"}];
 return false;
 }
-if(errors === _errs85){
-if((typeof data30 == "number") && (isFinite(data30))){
-if(data30 > 9007199254740991 || isNaN(data30)){
+if(errors === _errs91){
+if((typeof data33 == "number") && (isFinite(data33))){
+if(data33 > 9007199254740991 || isNaN(data33)){
 validate20.errors = [{instancePath:instancePath+"/attempts",schemaPath:"#/properties/attempts/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"}];
 return false;
 }
 else {
-if(data30 < 0 || isNaN(data30)){
+if(data33 < 0 || isNaN(data33)){
 validate20.errors = [{instancePath:instancePath+"/attempts",schemaPath:"#/properties/attempts/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"}];
 return false;
 }
 }
 }
 }
-var valid0 = _errs85 === errors;
+var valid0 = _errs91 === errors;
 }
 else {
 var valid0 = true;
 }
 if(valid0){
 if(data.staleRefused !== undefined && func0.call(data, "staleRefused")){
-let data31 = data.staleRefused;
-const _errs87 = errors;
-if(!(((typeof data31 == "number") && (!(data31 % 1) && !isNaN(data31))) && (isFinite(data31)))){
+let data34 = data.staleRefused;
+const _errs93 = errors;
+if(!(((typeof data34 == "number") && (!(data34 % 1) && !isNaN(data34))) && (isFinite(data34)))){
 validate20.errors = [{instancePath:instancePath+"/staleRefused",schemaPath:"#/properties/staleRefused/type",keyword:"type",params:{type: "integer"},message:"must be integer"}];
 return false;
 }
-if(errors === _errs87){
-if((typeof data31 == "number") && (isFinite(data31))){
-if(data31 > 9007199254740991 || isNaN(data31)){
+if(errors === _errs93){
+if((typeof data34 == "number") && (isFinite(data34))){
+if(data34 > 9007199254740991 || isNaN(data34)){
 validate20.errors = [{instancePath:instancePath+"/staleRefused",schemaPath:"#/properties/staleRefused/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"}];
 return false;
 }
 else {
-if(data31 < 0 || isNaN(data31)){
+if(data34 < 0 || isNaN(data34)){
 validate20.errors = [{instancePath:instancePath+"/staleRefused",schemaPath:"#/properties/staleRefused/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"}];
 return false;
 }
 }
 }
 }
-var valid0 = _errs87 === errors;
+var valid0 = _errs93 === errors;
 }
 else {
 var valid0 = true;
 }
 if(valid0){
 if(data.duplicatesRefused !== undefined && func0.call(data, "duplicatesRefused")){
-let data32 = data.duplicatesRefused;
-const _errs89 = errors;
-if(!(((typeof data32 == "number") && (!(data32 % 1) && !isNaN(data32))) && (isFinite(data32)))){
+let data35 = data.duplicatesRefused;
+const _errs95 = errors;
+if(!(((typeof data35 == "number") && (!(data35 % 1) && !isNaN(data35))) && (isFinite(data35)))){
 validate20.errors = [{instancePath:instancePath+"/duplicatesRefused",schemaPath:"#/properties/duplicatesRefused/type",keyword:"type",params:{type: "integer"},message:"must be integer"}];
 return false;
 }
-if(errors === _errs89){
-if((typeof data32 == "number") && (isFinite(data32))){
-if(data32 > 9007199254740991 || isNaN(data32)){
+if(errors === _errs95){
+if((typeof data35 == "number") && (isFinite(data35))){
+if(data35 > 9007199254740991 || isNaN(data35)){
 validate20.errors = [{instancePath:instancePath+"/duplicatesRefused",schemaPath:"#/properties/duplicatesRefused/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"}];
 return false;
 }
 else {
-if(data32 < 0 || isNaN(data32)){
+if(data35 < 0 || isNaN(data35)){
 validate20.errors = [{instancePath:instancePath+"/duplicatesRefused",schemaPath:"#/properties/duplicatesRefused/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"}];
 return false;
 }
 }
 }
 }
-var valid0 = _errs89 === errors;
+var valid0 = _errs95 === errors;
 }
 else {
 var valid0 = true;
 }
 if(valid0){
 if(data.perMaster !== undefined && func0.call(data, "perMaster")){
-let data33 = data.perMaster;
-const _errs91 = errors;
-if(errors === _errs91){
-if(Array.isArray(data33)){
+let data36 = data.perMaster;
+const _errs97 = errors;
+if(errors === _errs97){
+if(Array.isArray(data36)){
 var valid11 = true;
-const len2 = data33.length;
+const len2 = data36.length;
 for(let i2=0; i2<len2; i2++){
-let data34 = data33[i2];
-const _errs93 = errors;
-if(errors === _errs93){
-if(data34 && typeof data34 == "object" && !Array.isArray(data34)){
+let data37 = data36[i2];
+const _errs99 = errors;
+if(errors === _errs99){
+if(data37 && typeof data37 == "object" && !Array.isArray(data37)){
 let missing4;
-if((((((((((((((((data34.rank === undefined) || (!(func0.call(data34, "rank")))) && (missing4 = "rank")) || (((data34.host === undefined) || (!(func0.call(data34, "host")))) && (missing4 = "host"))) || (((data34.client === undefined) || (!(func0.call(data34, "client")))) && (missing4 = "client"))) || (((data34.workers === undefined) || (!(func0.call(data34, "workers")))) && (missing4 = "workers"))) || (((data34.attempts === undefined) || (!(func0.call(data34, "attempts")))) && (missing4 = "attempts"))) || (((data34.published === undefined) || (!(func0.call(data34, "published")))) && (missing4 = "published"))) || (((data34.failed === undefined) || (!(func0.call(data34, "failed")))) && (missing4 = "failed"))) || (((data34.adopted === undefined) || (!(func0.call(data34, "adopted")))) && (missing4 = "adopted"))) || (((data34.imported === undefined) || (!(func0.call(data34, "imported")))) && (missing4 = "imported"))) || (((data34.refusedInputs === undefined) || (!(func0.call(data34, "refusedInputs")))) && (missing4 = "refusedInputs"))) || (((data34.staleRefused === undefined) || (!(func0.call(data34, "staleRefused")))) && (missing4 = "staleRefused"))) || (((data34.duplicatesRefused === undefined) || (!(func0.call(data34, "duplicatesRefused")))) && (missing4 = "duplicatesRefused"))) || (((data34.busyMs === undefined) || (!(func0.call(data34, "busyMs")))) && (missing4 = "busyMs"))) || (((data34.shutdownClean === undefined) || (!(func0.call(data34, "shutdownClean")))) && (missing4 = "shutdownClean"))){
+if((((((((((((((((data37.rank === undefined) || (!(func0.call(data37, "rank")))) && (missing4 = "rank")) || (((data37.host === undefined) || (!(func0.call(data37, "host")))) && (missing4 = "host"))) || (((data37.client === undefined) || (!(func0.call(data37, "client")))) && (missing4 = "client"))) || (((data37.workers === undefined) || (!(func0.call(data37, "workers")))) && (missing4 = "workers"))) || (((data37.attempts === undefined) || (!(func0.call(data37, "attempts")))) && (missing4 = "attempts"))) || (((data37.published === undefined) || (!(func0.call(data37, "published")))) && (missing4 = "published"))) || (((data37.failed === undefined) || (!(func0.call(data37, "failed")))) && (missing4 = "failed"))) || (((data37.adopted === undefined) || (!(func0.call(data37, "adopted")))) && (missing4 = "adopted"))) || (((data37.imported === undefined) || (!(func0.call(data37, "imported")))) && (missing4 = "imported"))) || (((data37.refusedInputs === undefined) || (!(func0.call(data37, "refusedInputs")))) && (missing4 = "refusedInputs"))) || (((data37.staleRefused === undefined) || (!(func0.call(data37, "staleRefused")))) && (missing4 = "staleRefused"))) || (((data37.duplicatesRefused === undefined) || (!(func0.call(data37, "duplicatesRefused")))) && (missing4 = "duplicatesRefused"))) || (((data37.busyMs === undefined) || (!(func0.call(data37, "busyMs")))) && (missing4 = "busyMs"))) || (((data37.shutdownClean === undefined) || (!(func0.call(data37, "shutdownClean")))) && (missing4 = "shutdownClean"))){
 validate20.errors = [{instancePath:instancePath+"/perMaster/" + i2,schemaPath:"#/properties/perMaster/items/required",keyword:"required",params:{missingProperty: missing4},message:"must have required property '"+missing4+"'"}];
 return false;
 }
 else {
-const _errs95 = errors;
-for(const key4 of Object.keys(data34)){
+const _errs101 = errors;
+for(const key4 of Object.keys(data37)){
 if(!(func0.call(schema31.properties.perMaster.items.properties, key4))){
 validate20.errors = [{instancePath:instancePath+"/perMaster/" + i2,schemaPath:"#/properties/perMaster/items/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key4},message:"must NOT have additional properties"}];
 return false;
 break;
 }
 }
-if(_errs95 === errors){
-if(data34.rank !== undefined && func0.call(data34, "rank")){
-let data35 = data34.rank;
-const _errs96 = errors;
-if(!(((typeof data35 == "number") && (!(data35 % 1) && !isNaN(data35))) && (isFinite(data35)))){
-validate20.errors = [{instancePath:instancePath+"/perMaster/" + i2+"/rank",schemaPath:"#/properties/perMaster/items/properties/rank/type",keyword:"type",params:{type: "integer"},message:"must be integer"}];
-return false;
-}
-if(errors === _errs96){
-if((typeof data35 == "number") && (isFinite(data35))){
-if(data35 > 65535 || isNaN(data35)){
-validate20.errors = [{instancePath:instancePath+"/perMaster/" + i2+"/rank",schemaPath:"#/properties/perMaster/items/properties/rank/maximum",keyword:"maximum",params:{comparison: "<=", limit: 65535},message:"must be <= 65535"}];
-return false;
-}
-else {
-if(data35 < 0 || isNaN(data35)){
-validate20.errors = [{instancePath:instancePath+"/perMaster/" + i2+"/rank",schemaPath:"#/properties/perMaster/items/properties/rank/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"}];
-return false;
-}
-}
-}
-}
-var valid12 = _errs96 === errors;
-}
-else {
-var valid12 = true;
-}
-if(valid12){
-if(data34.host !== undefined && func0.call(data34, "host")){
-const _errs98 = errors;
-if(typeof data34.host !== "string"){
-validate20.errors = [{instancePath:instancePath+"/perMaster/" + i2+"/host",schemaPath:"#/properties/perMaster/items/properties/host/type",keyword:"type",params:{type: "string"},message:"must be string"}];
-return false;
-}
-var valid12 = _errs98 === errors;
-}
-else {
-var valid12 = true;
-}
-if(valid12){
-if(data34.client !== undefined && func0.call(data34, "client")){
-const _errs100 = errors;
-if(typeof data34.client !== "string"){
-validate20.errors = [{instancePath:instancePath+"/perMaster/" + i2+"/client",schemaPath:"#/properties/perMaster/items/properties/client/type",keyword:"type",params:{type: "string"},message:"must be string"}];
-return false;
-}
-var valid12 = _errs100 === errors;
-}
-else {
-var valid12 = true;
-}
-if(valid12){
-if(data34.workers !== undefined && func0.call(data34, "workers")){
-let data38 = data34.workers;
+if(_errs101 === errors){
+if(data37.rank !== undefined && func0.call(data37, "rank")){
+let data38 = data37.rank;
 const _errs102 = errors;
 if(!(((typeof data38 == "number") && (!(data38 % 1) && !isNaN(data38))) && (isFinite(data38)))){
-validate20.errors = [{instancePath:instancePath+"/perMaster/" + i2+"/workers",schemaPath:"#/properties/perMaster/items/properties/workers/type",keyword:"type",params:{type: "integer"},message:"must be integer"}];
+validate20.errors = [{instancePath:instancePath+"/perMaster/" + i2+"/rank",schemaPath:"#/properties/perMaster/items/properties/rank/type",keyword:"type",params:{type: "integer"},message:"must be integer"}];
 return false;
 }
 if(errors === _errs102){
 if((typeof data38 == "number") && (isFinite(data38))){
-if(data38 > 9007199254740991 || isNaN(data38)){
-validate20.errors = [{instancePath:instancePath+"/perMaster/" + i2+"/workers",schemaPath:"#/properties/perMaster/items/properties/workers/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"}];
+if(data38 > 65535 || isNaN(data38)){
+validate20.errors = [{instancePath:instancePath+"/perMaster/" + i2+"/rank",schemaPath:"#/properties/perMaster/items/properties/rank/maximum",keyword:"maximum",params:{comparison: "<=", limit: 65535},message:"must be <= 65535"}];
 return false;
 }
 else {
 if(data38 < 0 || isNaN(data38)){
-validate20.errors = [{instancePath:instancePath+"/perMaster/" + i2+"/workers",schemaPath:"#/properties/perMaster/items/properties/workers/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"}];
+validate20.errors = [{instancePath:instancePath+"/perMaster/" + i2+"/rank",schemaPath:"#/properties/perMaster/items/properties/rank/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"}];
 return false;
 }
 }
@@ -1291,26 +1323,11 @@ else {
 var valid12 = true;
 }
 if(valid12){
-if(data34.attempts !== undefined && func0.call(data34, "attempts")){
-let data39 = data34.attempts;
+if(data37.host !== undefined && func0.call(data37, "host")){
 const _errs104 = errors;
-if(!(((typeof data39 == "number") && (!(data39 % 1) && !isNaN(data39))) && (isFinite(data39)))){
-validate20.errors = [{instancePath:instancePath+"/perMaster/" + i2+"/attempts",schemaPath:"#/properties/perMaster/items/properties/attempts/type",keyword:"type",params:{type: "integer"},message:"must be integer"}];
+if(typeof data37.host !== "string"){
+validate20.errors = [{instancePath:instancePath+"/perMaster/" + i2+"/host",schemaPath:"#/properties/perMaster/items/properties/host/type",keyword:"type",params:{type: "string"},message:"must be string"}];
 return false;
-}
-if(errors === _errs104){
-if((typeof data39 == "number") && (isFinite(data39))){
-if(data39 > 9007199254740991 || isNaN(data39)){
-validate20.errors = [{instancePath:instancePath+"/perMaster/" + i2+"/attempts",schemaPath:"#/properties/perMaster/items/properties/attempts/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"}];
-return false;
-}
-else {
-if(data39 < 0 || isNaN(data39)){
-validate20.errors = [{instancePath:instancePath+"/perMaster/" + i2+"/attempts",schemaPath:"#/properties/perMaster/items/properties/attempts/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"}];
-return false;
-}
-}
-}
 }
 var valid12 = _errs104 === errors;
 }
@@ -1318,26 +1335,11 @@ else {
 var valid12 = true;
 }
 if(valid12){
-if(data34.published !== undefined && func0.call(data34, "published")){
-let data40 = data34.published;
+if(data37.client !== undefined && func0.call(data37, "client")){
 const _errs106 = errors;
-if(!(((typeof data40 == "number") && (!(data40 % 1) && !isNaN(data40))) && (isFinite(data40)))){
-validate20.errors = [{instancePath:instancePath+"/perMaster/" + i2+"/published",schemaPath:"#/properties/perMaster/items/properties/published/type",keyword:"type",params:{type: "integer"},message:"must be integer"}];
+if(typeof data37.client !== "string"){
+validate20.errors = [{instancePath:instancePath+"/perMaster/" + i2+"/client",schemaPath:"#/properties/perMaster/items/properties/client/type",keyword:"type",params:{type: "string"},message:"must be string"}];
 return false;
-}
-if(errors === _errs106){
-if((typeof data40 == "number") && (isFinite(data40))){
-if(data40 > 9007199254740991 || isNaN(data40)){
-validate20.errors = [{instancePath:instancePath+"/perMaster/" + i2+"/published",schemaPath:"#/properties/perMaster/items/properties/published/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"}];
-return false;
-}
-else {
-if(data40 < 0 || isNaN(data40)){
-validate20.errors = [{instancePath:instancePath+"/perMaster/" + i2+"/published",schemaPath:"#/properties/perMaster/items/properties/published/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"}];
-return false;
-}
-}
-}
 }
 var valid12 = _errs106 === errors;
 }
@@ -1345,22 +1347,22 @@ else {
 var valid12 = true;
 }
 if(valid12){
-if(data34.failed !== undefined && func0.call(data34, "failed")){
-let data41 = data34.failed;
+if(data37.workers !== undefined && func0.call(data37, "workers")){
+let data41 = data37.workers;
 const _errs108 = errors;
 if(!(((typeof data41 == "number") && (!(data41 % 1) && !isNaN(data41))) && (isFinite(data41)))){
-validate20.errors = [{instancePath:instancePath+"/perMaster/" + i2+"/failed",schemaPath:"#/properties/perMaster/items/properties/failed/type",keyword:"type",params:{type: "integer"},message:"must be integer"}];
+validate20.errors = [{instancePath:instancePath+"/perMaster/" + i2+"/workers",schemaPath:"#/properties/perMaster/items/properties/workers/type",keyword:"type",params:{type: "integer"},message:"must be integer"}];
 return false;
 }
 if(errors === _errs108){
 if((typeof data41 == "number") && (isFinite(data41))){
 if(data41 > 9007199254740991 || isNaN(data41)){
-validate20.errors = [{instancePath:instancePath+"/perMaster/" + i2+"/failed",schemaPath:"#/properties/perMaster/items/properties/failed/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"}];
+validate20.errors = [{instancePath:instancePath+"/perMaster/" + i2+"/workers",schemaPath:"#/properties/perMaster/items/properties/workers/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"}];
 return false;
 }
 else {
 if(data41 < 0 || isNaN(data41)){
-validate20.errors = [{instancePath:instancePath+"/perMaster/" + i2+"/failed",schemaPath:"#/properties/perMaster/items/properties/failed/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"}];
+validate20.errors = [{instancePath:instancePath+"/perMaster/" + i2+"/workers",schemaPath:"#/properties/perMaster/items/properties/workers/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"}];
 return false;
 }
 }
@@ -1372,22 +1374,22 @@ else {
 var valid12 = true;
 }
 if(valid12){
-if(data34.adopted !== undefined && func0.call(data34, "adopted")){
-let data42 = data34.adopted;
+if(data37.attempts !== undefined && func0.call(data37, "attempts")){
+let data42 = data37.attempts;
 const _errs110 = errors;
 if(!(((typeof data42 == "number") && (!(data42 % 1) && !isNaN(data42))) && (isFinite(data42)))){
-validate20.errors = [{instancePath:instancePath+"/perMaster/" + i2+"/adopted",schemaPath:"#/properties/perMaster/items/properties/adopted/type",keyword:"type",params:{type: "integer"},message:"must be integer"}];
+validate20.errors = [{instancePath:instancePath+"/perMaster/" + i2+"/attempts",schemaPath:"#/properties/perMaster/items/properties/attempts/type",keyword:"type",params:{type: "integer"},message:"must be integer"}];
 return false;
 }
 if(errors === _errs110){
 if((typeof data42 == "number") && (isFinite(data42))){
 if(data42 > 9007199254740991 || isNaN(data42)){
-validate20.errors = [{instancePath:instancePath+"/perMaster/" + i2+"/adopted",schemaPath:"#/properties/perMaster/items/properties/adopted/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"}];
+validate20.errors = [{instancePath:instancePath+"/perMaster/" + i2+"/attempts",schemaPath:"#/properties/perMaster/items/properties/attempts/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"}];
 return false;
 }
 else {
 if(data42 < 0 || isNaN(data42)){
-validate20.errors = [{instancePath:instancePath+"/perMaster/" + i2+"/adopted",schemaPath:"#/properties/perMaster/items/properties/adopted/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"}];
+validate20.errors = [{instancePath:instancePath+"/perMaster/" + i2+"/attempts",schemaPath:"#/properties/perMaster/items/properties/attempts/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"}];
 return false;
 }
 }
@@ -1399,22 +1401,22 @@ else {
 var valid12 = true;
 }
 if(valid12){
-if(data34.imported !== undefined && func0.call(data34, "imported")){
-let data43 = data34.imported;
+if(data37.published !== undefined && func0.call(data37, "published")){
+let data43 = data37.published;
 const _errs112 = errors;
 if(!(((typeof data43 == "number") && (!(data43 % 1) && !isNaN(data43))) && (isFinite(data43)))){
-validate20.errors = [{instancePath:instancePath+"/perMaster/" + i2+"/imported",schemaPath:"#/properties/perMaster/items/properties/imported/type",keyword:"type",params:{type: "integer"},message:"must be integer"}];
+validate20.errors = [{instancePath:instancePath+"/perMaster/" + i2+"/published",schemaPath:"#/properties/perMaster/items/properties/published/type",keyword:"type",params:{type: "integer"},message:"must be integer"}];
 return false;
 }
 if(errors === _errs112){
 if((typeof data43 == "number") && (isFinite(data43))){
 if(data43 > 9007199254740991 || isNaN(data43)){
-validate20.errors = [{instancePath:instancePath+"/perMaster/" + i2+"/imported",schemaPath:"#/properties/perMaster/items/properties/imported/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"}];
+validate20.errors = [{instancePath:instancePath+"/perMaster/" + i2+"/published",schemaPath:"#/properties/perMaster/items/properties/published/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"}];
 return false;
 }
 else {
 if(data43 < 0 || isNaN(data43)){
-validate20.errors = [{instancePath:instancePath+"/perMaster/" + i2+"/imported",schemaPath:"#/properties/perMaster/items/properties/imported/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"}];
+validate20.errors = [{instancePath:instancePath+"/perMaster/" + i2+"/published",schemaPath:"#/properties/perMaster/items/properties/published/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"}];
 return false;
 }
 }
@@ -1426,22 +1428,22 @@ else {
 var valid12 = true;
 }
 if(valid12){
-if(data34.refusedInputs !== undefined && func0.call(data34, "refusedInputs")){
-let data44 = data34.refusedInputs;
+if(data37.failed !== undefined && func0.call(data37, "failed")){
+let data44 = data37.failed;
 const _errs114 = errors;
 if(!(((typeof data44 == "number") && (!(data44 % 1) && !isNaN(data44))) && (isFinite(data44)))){
-validate20.errors = [{instancePath:instancePath+"/perMaster/" + i2+"/refusedInputs",schemaPath:"#/properties/perMaster/items/properties/refusedInputs/type",keyword:"type",params:{type: "integer"},message:"must be integer"}];
+validate20.errors = [{instancePath:instancePath+"/perMaster/" + i2+"/failed",schemaPath:"#/properties/perMaster/items/properties/failed/type",keyword:"type",params:{type: "integer"},message:"must be integer"}];
 return false;
 }
 if(errors === _errs114){
 if((typeof data44 == "number") && (isFinite(data44))){
 if(data44 > 9007199254740991 || isNaN(data44)){
-validate20.errors = [{instancePath:instancePath+"/perMaster/" + i2+"/refusedInputs",schemaPath:"#/properties/perMaster/items/properties/refusedInputs/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"}];
+validate20.errors = [{instancePath:instancePath+"/perMaster/" + i2+"/failed",schemaPath:"#/properties/perMaster/items/properties/failed/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"}];
 return false;
 }
 else {
 if(data44 < 0 || isNaN(data44)){
-validate20.errors = [{instancePath:instancePath+"/perMaster/" + i2+"/refusedInputs",schemaPath:"#/properties/perMaster/items/properties/refusedInputs/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"}];
+validate20.errors = [{instancePath:instancePath+"/perMaster/" + i2+"/failed",schemaPath:"#/properties/perMaster/items/properties/failed/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"}];
 return false;
 }
 }
@@ -1453,22 +1455,22 @@ else {
 var valid12 = true;
 }
 if(valid12){
-if(data34.staleRefused !== undefined && func0.call(data34, "staleRefused")){
-let data45 = data34.staleRefused;
+if(data37.adopted !== undefined && func0.call(data37, "adopted")){
+let data45 = data37.adopted;
 const _errs116 = errors;
 if(!(((typeof data45 == "number") && (!(data45 % 1) && !isNaN(data45))) && (isFinite(data45)))){
-validate20.errors = [{instancePath:instancePath+"/perMaster/" + i2+"/staleRefused",schemaPath:"#/properties/perMaster/items/properties/staleRefused/type",keyword:"type",params:{type: "integer"},message:"must be integer"}];
+validate20.errors = [{instancePath:instancePath+"/perMaster/" + i2+"/adopted",schemaPath:"#/properties/perMaster/items/properties/adopted/type",keyword:"type",params:{type: "integer"},message:"must be integer"}];
 return false;
 }
 if(errors === _errs116){
 if((typeof data45 == "number") && (isFinite(data45))){
 if(data45 > 9007199254740991 || isNaN(data45)){
-validate20.errors = [{instancePath:instancePath+"/perMaster/" + i2+"/staleRefused",schemaPath:"#/properties/perMaster/items/properties/staleRefused/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"}];
+validate20.errors = [{instancePath:instancePath+"/perMaster/" + i2+"/adopted",schemaPath:"#/properties/perMaster/items/properties/adopted/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"}];
 return false;
 }
 else {
 if(data45 < 0 || isNaN(data45)){
-validate20.errors = [{instancePath:instancePath+"/perMaster/" + i2+"/staleRefused",schemaPath:"#/properties/perMaster/items/properties/staleRefused/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"}];
+validate20.errors = [{instancePath:instancePath+"/perMaster/" + i2+"/adopted",schemaPath:"#/properties/perMaster/items/properties/adopted/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"}];
 return false;
 }
 }
@@ -1480,22 +1482,22 @@ else {
 var valid12 = true;
 }
 if(valid12){
-if(data34.duplicatesRefused !== undefined && func0.call(data34, "duplicatesRefused")){
-let data46 = data34.duplicatesRefused;
+if(data37.imported !== undefined && func0.call(data37, "imported")){
+let data46 = data37.imported;
 const _errs118 = errors;
 if(!(((typeof data46 == "number") && (!(data46 % 1) && !isNaN(data46))) && (isFinite(data46)))){
-validate20.errors = [{instancePath:instancePath+"/perMaster/" + i2+"/duplicatesRefused",schemaPath:"#/properties/perMaster/items/properties/duplicatesRefused/type",keyword:"type",params:{type: "integer"},message:"must be integer"}];
+validate20.errors = [{instancePath:instancePath+"/perMaster/" + i2+"/imported",schemaPath:"#/properties/perMaster/items/properties/imported/type",keyword:"type",params:{type: "integer"},message:"must be integer"}];
 return false;
 }
 if(errors === _errs118){
 if((typeof data46 == "number") && (isFinite(data46))){
 if(data46 > 9007199254740991 || isNaN(data46)){
-validate20.errors = [{instancePath:instancePath+"/perMaster/" + i2+"/duplicatesRefused",schemaPath:"#/properties/perMaster/items/properties/duplicatesRefused/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"}];
+validate20.errors = [{instancePath:instancePath+"/perMaster/" + i2+"/imported",schemaPath:"#/properties/perMaster/items/properties/imported/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"}];
 return false;
 }
 else {
 if(data46 < 0 || isNaN(data46)){
-validate20.errors = [{instancePath:instancePath+"/perMaster/" + i2+"/duplicatesRefused",schemaPath:"#/properties/perMaster/items/properties/duplicatesRefused/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"}];
+validate20.errors = [{instancePath:instancePath+"/perMaster/" + i2+"/imported",schemaPath:"#/properties/perMaster/items/properties/imported/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"}];
 return false;
 }
 }
@@ -1507,22 +1509,22 @@ else {
 var valid12 = true;
 }
 if(valid12){
-if(data34.busyMs !== undefined && func0.call(data34, "busyMs")){
-let data47 = data34.busyMs;
+if(data37.refusedInputs !== undefined && func0.call(data37, "refusedInputs")){
+let data47 = data37.refusedInputs;
 const _errs120 = errors;
 if(!(((typeof data47 == "number") && (!(data47 % 1) && !isNaN(data47))) && (isFinite(data47)))){
-validate20.errors = [{instancePath:instancePath+"/perMaster/" + i2+"/busyMs",schemaPath:"#/properties/perMaster/items/properties/busyMs/type",keyword:"type",params:{type: "integer"},message:"must be integer"}];
+validate20.errors = [{instancePath:instancePath+"/perMaster/" + i2+"/refusedInputs",schemaPath:"#/properties/perMaster/items/properties/refusedInputs/type",keyword:"type",params:{type: "integer"},message:"must be integer"}];
 return false;
 }
 if(errors === _errs120){
 if((typeof data47 == "number") && (isFinite(data47))){
 if(data47 > 9007199254740991 || isNaN(data47)){
-validate20.errors = [{instancePath:instancePath+"/perMaster/" + i2+"/busyMs",schemaPath:"#/properties/perMaster/items/properties/busyMs/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"}];
+validate20.errors = [{instancePath:instancePath+"/perMaster/" + i2+"/refusedInputs",schemaPath:"#/properties/perMaster/items/properties/refusedInputs/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"}];
 return false;
 }
 else {
 if(data47 < 0 || isNaN(data47)){
-validate20.errors = [{instancePath:instancePath+"/perMaster/" + i2+"/busyMs",schemaPath:"#/properties/perMaster/items/properties/busyMs/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"}];
+validate20.errors = [{instancePath:instancePath+"/perMaster/" + i2+"/refusedInputs",schemaPath:"#/properties/perMaster/items/properties/refusedInputs/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"}];
 return false;
 }
 }
@@ -1534,13 +1536,94 @@ else {
 var valid12 = true;
 }
 if(valid12){
-if(data34.shutdownClean !== undefined && func0.call(data34, "shutdownClean")){
+if(data37.staleRefused !== undefined && func0.call(data37, "staleRefused")){
+let data48 = data37.staleRefused;
 const _errs122 = errors;
-if(typeof data34.shutdownClean !== "boolean"){
+if(!(((typeof data48 == "number") && (!(data48 % 1) && !isNaN(data48))) && (isFinite(data48)))){
+validate20.errors = [{instancePath:instancePath+"/perMaster/" + i2+"/staleRefused",schemaPath:"#/properties/perMaster/items/properties/staleRefused/type",keyword:"type",params:{type: "integer"},message:"must be integer"}];
+return false;
+}
+if(errors === _errs122){
+if((typeof data48 == "number") && (isFinite(data48))){
+if(data48 > 9007199254740991 || isNaN(data48)){
+validate20.errors = [{instancePath:instancePath+"/perMaster/" + i2+"/staleRefused",schemaPath:"#/properties/perMaster/items/properties/staleRefused/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"}];
+return false;
+}
+else {
+if(data48 < 0 || isNaN(data48)){
+validate20.errors = [{instancePath:instancePath+"/perMaster/" + i2+"/staleRefused",schemaPath:"#/properties/perMaster/items/properties/staleRefused/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"}];
+return false;
+}
+}
+}
+}
+var valid12 = _errs122 === errors;
+}
+else {
+var valid12 = true;
+}
+if(valid12){
+if(data37.duplicatesRefused !== undefined && func0.call(data37, "duplicatesRefused")){
+let data49 = data37.duplicatesRefused;
+const _errs124 = errors;
+if(!(((typeof data49 == "number") && (!(data49 % 1) && !isNaN(data49))) && (isFinite(data49)))){
+validate20.errors = [{instancePath:instancePath+"/perMaster/" + i2+"/duplicatesRefused",schemaPath:"#/properties/perMaster/items/properties/duplicatesRefused/type",keyword:"type",params:{type: "integer"},message:"must be integer"}];
+return false;
+}
+if(errors === _errs124){
+if((typeof data49 == "number") && (isFinite(data49))){
+if(data49 > 9007199254740991 || isNaN(data49)){
+validate20.errors = [{instancePath:instancePath+"/perMaster/" + i2+"/duplicatesRefused",schemaPath:"#/properties/perMaster/items/properties/duplicatesRefused/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"}];
+return false;
+}
+else {
+if(data49 < 0 || isNaN(data49)){
+validate20.errors = [{instancePath:instancePath+"/perMaster/" + i2+"/duplicatesRefused",schemaPath:"#/properties/perMaster/items/properties/duplicatesRefused/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"}];
+return false;
+}
+}
+}
+}
+var valid12 = _errs124 === errors;
+}
+else {
+var valid12 = true;
+}
+if(valid12){
+if(data37.busyMs !== undefined && func0.call(data37, "busyMs")){
+let data50 = data37.busyMs;
+const _errs126 = errors;
+if(!(((typeof data50 == "number") && (!(data50 % 1) && !isNaN(data50))) && (isFinite(data50)))){
+validate20.errors = [{instancePath:instancePath+"/perMaster/" + i2+"/busyMs",schemaPath:"#/properties/perMaster/items/properties/busyMs/type",keyword:"type",params:{type: "integer"},message:"must be integer"}];
+return false;
+}
+if(errors === _errs126){
+if((typeof data50 == "number") && (isFinite(data50))){
+if(data50 > 9007199254740991 || isNaN(data50)){
+validate20.errors = [{instancePath:instancePath+"/perMaster/" + i2+"/busyMs",schemaPath:"#/properties/perMaster/items/properties/busyMs/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"}];
+return false;
+}
+else {
+if(data50 < 0 || isNaN(data50)){
+validate20.errors = [{instancePath:instancePath+"/perMaster/" + i2+"/busyMs",schemaPath:"#/properties/perMaster/items/properties/busyMs/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"}];
+return false;
+}
+}
+}
+}
+var valid12 = _errs126 === errors;
+}
+else {
+var valid12 = true;
+}
+if(valid12){
+if(data37.shutdownClean !== undefined && func0.call(data37, "shutdownClean")){
+const _errs128 = errors;
+if(typeof data37.shutdownClean !== "boolean"){
 validate20.errors = [{instancePath:instancePath+"/perMaster/" + i2+"/shutdownClean",schemaPath:"#/properties/perMaster/items/properties/shutdownClean/type",keyword:"type",params:{type: "boolean"},message:"must be boolean"}];
 return false;
 }
-var valid12 = _errs122 === errors;
+var valid12 = _errs128 === errors;
 }
 else {
 var valid12 = true;
@@ -1566,7 +1649,7 @@ validate20.errors = [{instancePath:instancePath+"/perMaster/" + i2,schemaPath:"#
 return false;
 }
 }
-var valid11 = _errs93 === errors;
+var valid11 = _errs99 === errors;
 if(!valid11){
 break;
 }
@@ -1577,19 +1660,19 @@ validate20.errors = [{instancePath:instancePath+"/perMaster",schemaPath:"#/prope
 return false;
 }
 }
-var valid0 = _errs91 === errors;
+var valid0 = _errs97 === errors;
 }
 else {
 var valid0 = true;
 }
 if(valid0){
 if(data.quiescence !== undefined && func0.call(data, "quiescence")){
-let data49 = data.quiescence;
-const _errs124 = errors;
-const _errs125 = errors;
+let data52 = data.quiescence;
+const _errs130 = errors;
+const _errs131 = errors;
 let valid13 = false;
-const _errs126 = errors;
-if(data49 !== null){
+const _errs132 = errors;
+if(data52 !== null){
 const err25 = {instancePath:instancePath+"/quiescence",schemaPath:"#/properties/quiescence/anyOf/0/type",keyword:"type",params:{type: "null"},message:"must be null"};
 if(vErrors === null){
 vErrors = [err25];
@@ -1599,13 +1682,13 @@ vErrors.push(err25);
 }
 errors++;
 }
-var _valid5 = _errs126 === errors;
+var _valid5 = _errs132 === errors;
 valid13 = valid13 || _valid5;
-const _errs128 = errors;
-if(errors === _errs128){
-if(data49 && typeof data49 == "object" && !Array.isArray(data49)){
+const _errs134 = errors;
+if(errors === _errs134){
+if(data52 && typeof data52 == "object" && !Array.isArray(data52)){
 let missing5;
-if((((((data49.token === undefined) || (!(func0.call(data49, "token")))) && (missing5 = "token")) || (((data49.ledger === undefined) || (!(func0.call(data49, "ledger")))) && (missing5 = "ledger"))) || (((data49.positions === undefined) || (!(func0.call(data49, "positions")))) && (missing5 = "positions"))) || (((data49.votes === undefined) || (!(func0.call(data49, "votes")))) && (missing5 = "votes"))){
+if((((((data52.token === undefined) || (!(func0.call(data52, "token")))) && (missing5 = "token")) || (((data52.ledger === undefined) || (!(func0.call(data52, "ledger")))) && (missing5 = "ledger"))) || (((data52.positions === undefined) || (!(func0.call(data52, "positions")))) && (missing5 = "positions"))) || (((data52.votes === undefined) || (!(func0.call(data52, "votes")))) && (missing5 = "votes"))){
 const err26 = {instancePath:instancePath+"/quiescence",schemaPath:"#/properties/quiescence/anyOf/1/required",keyword:"required",params:{missingProperty: missing5},message:"must have required property '"+missing5+"'"};
 if(vErrors === null){
 vErrors = [err26];
@@ -1616,8 +1699,8 @@ vErrors.push(err26);
 errors++;
 }
 else {
-const _errs130 = errors;
-for(const key5 of Object.keys(data49)){
+const _errs136 = errors;
+for(const key5 of Object.keys(data52)){
 if(!((((key5 === "token") || (key5 === "ledger")) || (key5 === "positions")) || (key5 === "votes"))){
 const err27 = {instancePath:instancePath+"/quiescence",schemaPath:"#/properties/quiescence/anyOf/1/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key5},message:"must NOT have additional properties"};
 if(vErrors === null){
@@ -1630,10 +1713,10 @@ errors++;
 break;
 }
 }
-if(_errs130 === errors){
-if(data49.token !== undefined && func0.call(data49, "token")){
-const _errs131 = errors;
-if(typeof data49.token !== "string"){
+if(_errs136 === errors){
+if(data52.token !== undefined && func0.call(data52, "token")){
+const _errs137 = errors;
+if(typeof data52.token !== "string"){
 const err28 = {instancePath:instancePath+"/quiescence/token",schemaPath:"#/properties/quiescence/anyOf/1/properties/token/type",keyword:"type",params:{type: "string"},message:"must be string"};
 if(vErrors === null){
 vErrors = [err28];
@@ -1643,15 +1726,15 @@ vErrors.push(err28);
 }
 errors++;
 }
-var valid14 = _errs131 === errors;
+var valid14 = _errs137 === errors;
 }
 else {
 var valid14 = true;
 }
 if(valid14){
-if(data49.ledger !== undefined && func0.call(data49, "ledger")){
-const _errs133 = errors;
-if(typeof data49.ledger !== "string"){
+if(data52.ledger !== undefined && func0.call(data52, "ledger")){
+const _errs139 = errors;
+if(typeof data52.ledger !== "string"){
 const err29 = {instancePath:instancePath+"/quiescence/ledger",schemaPath:"#/properties/quiescence/anyOf/1/properties/ledger/type",keyword:"type",params:{type: "string"},message:"must be string"};
 if(vErrors === null){
 vErrors = [err29];
@@ -1661,23 +1744,23 @@ vErrors.push(err29);
 }
 errors++;
 }
-var valid14 = _errs133 === errors;
+var valid14 = _errs139 === errors;
 }
 else {
 var valid14 = true;
 }
 if(valid14){
-if(data49.positions !== undefined && func0.call(data49, "positions")){
-let data52 = data49.positions;
-const _errs135 = errors;
-if(errors === _errs135){
-if(Array.isArray(data52)){
+if(data52.positions !== undefined && func0.call(data52, "positions")){
+let data55 = data52.positions;
+const _errs141 = errors;
+if(errors === _errs141){
+if(Array.isArray(data55)){
 var valid15 = true;
-const len3 = data52.length;
+const len3 = data55.length;
 for(let i3=0; i3<len3; i3++){
-let data53 = data52[i3];
-const _errs137 = errors;
-if(!(((typeof data53 == "number") && (!(data53 % 1) && !isNaN(data53))) && (isFinite(data53)))){
+let data56 = data55[i3];
+const _errs143 = errors;
+if(!(((typeof data56 == "number") && (!(data56 % 1) && !isNaN(data56))) && (isFinite(data56)))){
 const err30 = {instancePath:instancePath+"/quiescence/positions/" + i3,schemaPath:"#/properties/quiescence/anyOf/1/properties/positions/items/type",keyword:"type",params:{type: "integer"},message:"must be integer"};
 if(vErrors === null){
 vErrors = [err30];
@@ -1687,9 +1770,9 @@ vErrors.push(err30);
 }
 errors++;
 }
-if(errors === _errs137){
-if((typeof data53 == "number") && (isFinite(data53))){
-if(data53 > 9007199254740991 || isNaN(data53)){
+if(errors === _errs143){
+if((typeof data56 == "number") && (isFinite(data56))){
+if(data56 > 9007199254740991 || isNaN(data56)){
 const err31 = {instancePath:instancePath+"/quiescence/positions/" + i3,schemaPath:"#/properties/quiescence/anyOf/1/properties/positions/items/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"};
 if(vErrors === null){
 vErrors = [err31];
@@ -1700,7 +1783,7 @@ vErrors.push(err31);
 errors++;
 }
 else {
-if(data53 < 0 || isNaN(data53)){
+if(data56 < 0 || isNaN(data56)){
 const err32 = {instancePath:instancePath+"/quiescence/positions/" + i3,schemaPath:"#/properties/quiescence/anyOf/1/properties/positions/items/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"};
 if(vErrors === null){
 vErrors = [err32];
@@ -1713,7 +1796,7 @@ errors++;
 }
 }
 }
-var valid15 = _errs137 === errors;
+var valid15 = _errs143 === errors;
 if(!valid15){
 break;
 }
@@ -1730,16 +1813,16 @@ vErrors.push(err33);
 errors++;
 }
 }
-var valid14 = _errs135 === errors;
+var valid14 = _errs141 === errors;
 }
 else {
 var valid14 = true;
 }
 if(valid14){
-if(data49.votes !== undefined && func0.call(data49, "votes")){
-let data54 = data49.votes;
-const _errs139 = errors;
-if(!(((typeof data54 == "number") && (!(data54 % 1) && !isNaN(data54))) && (isFinite(data54)))){
+if(data52.votes !== undefined && func0.call(data52, "votes")){
+let data57 = data52.votes;
+const _errs145 = errors;
+if(!(((typeof data57 == "number") && (!(data57 % 1) && !isNaN(data57))) && (isFinite(data57)))){
 const err34 = {instancePath:instancePath+"/quiescence/votes",schemaPath:"#/properties/quiescence/anyOf/1/properties/votes/type",keyword:"type",params:{type: "integer"},message:"must be integer"};
 if(vErrors === null){
 vErrors = [err34];
@@ -1749,9 +1832,9 @@ vErrors.push(err34);
 }
 errors++;
 }
-if(errors === _errs139){
-if((typeof data54 == "number") && (isFinite(data54))){
-if(data54 > 65536 || isNaN(data54)){
+if(errors === _errs145){
+if((typeof data57 == "number") && (isFinite(data57))){
+if(data57 > 65536 || isNaN(data57)){
 const err35 = {instancePath:instancePath+"/quiescence/votes",schemaPath:"#/properties/quiescence/anyOf/1/properties/votes/maximum",keyword:"maximum",params:{comparison: "<=", limit: 65536},message:"must be <= 65536"};
 if(vErrors === null){
 vErrors = [err35];
@@ -1762,7 +1845,7 @@ vErrors.push(err35);
 errors++;
 }
 else {
-if(data54 < 0 || isNaN(data54)){
+if(data57 < 0 || isNaN(data57)){
 const err36 = {instancePath:instancePath+"/quiescence/votes",schemaPath:"#/properties/quiescence/anyOf/1/properties/votes/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"};
 if(vErrors === null){
 vErrors = [err36];
@@ -1775,7 +1858,7 @@ errors++;
 }
 }
 }
-var valid14 = _errs139 === errors;
+var valid14 = _errs145 === errors;
 }
 else {
 var valid14 = true;
@@ -1797,7 +1880,7 @@ vErrors.push(err37);
 errors++;
 }
 }
-var _valid5 = _errs128 === errors;
+var _valid5 = _errs134 === errors;
 valid13 = valid13 || _valid5;
 if(!valid13){
 const err38 = {instancePath:instancePath+"/quiescence",schemaPath:"#/properties/quiescence/anyOf",keyword:"anyOf",params:{},message:"must match a schema in anyOf"};
@@ -1812,28 +1895,28 @@ validate20.errors = vErrors;
 return false;
 }
 else {
-errors = _errs125;
+errors = _errs131;
 if(vErrors !== null){
-if(_errs125){
-vErrors.length = _errs125;
+if(_errs131){
+vErrors.length = _errs131;
 }
 else {
 vErrors = null;
 }
 }
 }
-var valid0 = _errs124 === errors;
+var valid0 = _errs130 === errors;
 }
 else {
 var valid0 = true;
 }
 if(valid0){
 if(data.elapsedSeconds !== undefined && func0.call(data, "elapsedSeconds")){
-let data55 = data.elapsedSeconds;
-const _errs141 = errors;
-if(errors === _errs141){
-if((typeof data55 == "number") && (isFinite(data55))){
-if(data55 < 0 || isNaN(data55)){
+let data58 = data.elapsedSeconds;
+const _errs147 = errors;
+if(errors === _errs147){
+if((typeof data58 == "number") && (isFinite(data58))){
+if(data58 < 0 || isNaN(data58)){
 validate20.errors = [{instancePath:instancePath+"/elapsedSeconds",schemaPath:"#/properties/elapsedSeconds/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"}];
 return false;
 }
@@ -1843,22 +1926,22 @@ validate20.errors = [{instancePath:instancePath+"/elapsedSeconds",schemaPath:"#/
 return false;
 }
 }
-var valid0 = _errs141 === errors;
+var valid0 = _errs147 === errors;
 }
 else {
 var valid0 = true;
 }
 if(valid0){
 if(data.renewals !== undefined && func0.call(data, "renewals")){
-let data56 = data.renewals;
-const _errs143 = errors;
-const _errs144 = errors;
+let data59 = data.renewals;
+const _errs149 = errors;
+const _errs150 = errors;
 let valid16 = false;
-const _errs145 = errors;
-if(errors === _errs145){
-if(data56 && typeof data56 == "object" && !Array.isArray(data56)){
+const _errs151 = errors;
+if(errors === _errs151){
+if(data59 && typeof data59 == "object" && !Array.isArray(data59)){
 let missing6;
-if(((((((((((((((((data56.schema === undefined) || (!(func0.call(data56, "schema")))) && (missing6 = "schema")) || (((data56.intervalSeconds === undefined) || (!(func0.call(data56, "intervalSeconds")))) && (missing6 = "intervalSeconds"))) || (((data56.jitterFraction === undefined) || (!(func0.call(data56, "jitterFraction")))) && (missing6 = "jitterFraction"))) || (((data56.maximumIntervalSeconds === undefined) || (!(func0.call(data56, "maximumIntervalSeconds")))) && (missing6 = "maximumIntervalSeconds"))) || (((data56.lastScheduledIntervalSeconds === undefined) || (!(func0.call(data56, "lastScheduledIntervalSeconds")))) && (missing6 = "lastScheduledIntervalSeconds"))) || (((data56.nextScheduledIntervalSeconds === undefined) || (!(func0.call(data56, "nextScheduledIntervalSeconds")))) && (missing6 = "nextScheduledIntervalSeconds"))) || (((data56.timeoutSeconds === undefined) || (!(func0.call(data56, "timeoutSeconds")))) && (missing6 = "timeoutSeconds"))) || (((data56.generation === undefined) || (!(func0.call(data56, "generation")))) && (missing6 = "generation"))) || (((data56.inFlightGeneration === undefined) || (!(func0.call(data56, "inFlightGeneration")))) && (missing6 = "inFlightGeneration"))) || (((data56.attempts === undefined) || (!(func0.call(data56, "attempts")))) && (missing6 = "attempts"))) || (((data56.successes === undefined) || (!(func0.call(data56, "successes")))) && (missing6 = "successes"))) || (((data56.failures === undefined) || (!(func0.call(data56, "failures")))) && (missing6 = "failures"))) || (((data56.totalElapsedSeconds === undefined) || (!(func0.call(data56, "totalElapsedSeconds")))) && (missing6 = "totalElapsedSeconds"))) || (((data56.lastElapsedSeconds === undefined) || (!(func0.call(data56, "lastElapsedSeconds")))) && (missing6 = "lastElapsedSeconds"))) || (((data56.earlier === undefined) || (!(func0.call(data56, "earlier")))) && (missing6 = "earlier"))){
+if(((((((((((((((((data59.schema === undefined) || (!(func0.call(data59, "schema")))) && (missing6 = "schema")) || (((data59.intervalSeconds === undefined) || (!(func0.call(data59, "intervalSeconds")))) && (missing6 = "intervalSeconds"))) || (((data59.jitterFraction === undefined) || (!(func0.call(data59, "jitterFraction")))) && (missing6 = "jitterFraction"))) || (((data59.maximumIntervalSeconds === undefined) || (!(func0.call(data59, "maximumIntervalSeconds")))) && (missing6 = "maximumIntervalSeconds"))) || (((data59.lastScheduledIntervalSeconds === undefined) || (!(func0.call(data59, "lastScheduledIntervalSeconds")))) && (missing6 = "lastScheduledIntervalSeconds"))) || (((data59.nextScheduledIntervalSeconds === undefined) || (!(func0.call(data59, "nextScheduledIntervalSeconds")))) && (missing6 = "nextScheduledIntervalSeconds"))) || (((data59.timeoutSeconds === undefined) || (!(func0.call(data59, "timeoutSeconds")))) && (missing6 = "timeoutSeconds"))) || (((data59.generation === undefined) || (!(func0.call(data59, "generation")))) && (missing6 = "generation"))) || (((data59.inFlightGeneration === undefined) || (!(func0.call(data59, "inFlightGeneration")))) && (missing6 = "inFlightGeneration"))) || (((data59.attempts === undefined) || (!(func0.call(data59, "attempts")))) && (missing6 = "attempts"))) || (((data59.successes === undefined) || (!(func0.call(data59, "successes")))) && (missing6 = "successes"))) || (((data59.failures === undefined) || (!(func0.call(data59, "failures")))) && (missing6 = "failures"))) || (((data59.totalElapsedSeconds === undefined) || (!(func0.call(data59, "totalElapsedSeconds")))) && (missing6 = "totalElapsedSeconds"))) || (((data59.lastElapsedSeconds === undefined) || (!(func0.call(data59, "lastElapsedSeconds")))) && (missing6 = "lastElapsedSeconds"))) || (((data59.earlier === undefined) || (!(func0.call(data59, "earlier")))) && (missing6 = "earlier"))){
 const err39 = {instancePath:instancePath+"/renewals",schemaPath:"#/properties/renewals/anyOf/0/required",keyword:"required",params:{missingProperty: missing6},message:"must have required property '"+missing6+"'"};
 if(vErrors === null){
 vErrors = [err39];
@@ -1869,8 +1952,8 @@ vErrors.push(err39);
 errors++;
 }
 else {
-const _errs147 = errors;
-for(const key6 of Object.keys(data56)){
+const _errs153 = errors;
+for(const key6 of Object.keys(data59)){
 if(!(func0.call(schema31.properties.renewals.anyOf[0].properties, key6))){
 const err40 = {instancePath:instancePath+"/renewals",schemaPath:"#/properties/renewals/anyOf/0/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key6},message:"must NOT have additional properties"};
 if(vErrors === null){
@@ -1883,11 +1966,11 @@ errors++;
 break;
 }
 }
-if(_errs147 === errors){
-if(data56.schema !== undefined && func0.call(data56, "schema")){
-let data57 = data56.schema;
-const _errs148 = errors;
-if(typeof data57 !== "string"){
+if(_errs153 === errors){
+if(data59.schema !== undefined && func0.call(data59, "schema")){
+let data60 = data59.schema;
+const _errs154 = errors;
+if(typeof data60 !== "string"){
 const err41 = {instancePath:instancePath+"/renewals/schema",schemaPath:"#/properties/renewals/anyOf/0/properties/schema/type",keyword:"type",params:{type: "string"},message:"must be string"};
 if(vErrors === null){
 vErrors = [err41];
@@ -1897,7 +1980,7 @@ vErrors.push(err41);
 }
 errors++;
 }
-if("flockstep-renewal-metrics-v1" !== data57){
+if("flockstep-renewal-metrics-v1" !== data60){
 const err42 = {instancePath:instancePath+"/renewals/schema",schemaPath:"#/properties/renewals/anyOf/0/properties/schema/const",keyword:"const",params:{allowedValue: "flockstep-renewal-metrics-v1"},message:"must be equal to constant"};
 if(vErrors === null){
 vErrors = [err42];
@@ -1907,18 +1990,18 @@ vErrors.push(err42);
 }
 errors++;
 }
-var valid17 = _errs148 === errors;
+var valid17 = _errs154 === errors;
 }
 else {
 var valid17 = true;
 }
 if(valid17){
-if(data56.intervalSeconds !== undefined && func0.call(data56, "intervalSeconds")){
-let data58 = data56.intervalSeconds;
-const _errs150 = errors;
-if(errors === _errs150){
-if((typeof data58 == "number") && (isFinite(data58))){
-if(data58 < 0 || isNaN(data58)){
+if(data59.intervalSeconds !== undefined && func0.call(data59, "intervalSeconds")){
+let data61 = data59.intervalSeconds;
+const _errs156 = errors;
+if(errors === _errs156){
+if((typeof data61 == "number") && (isFinite(data61))){
+if(data61 < 0 || isNaN(data61)){
 const err43 = {instancePath:instancePath+"/renewals/intervalSeconds",schemaPath:"#/properties/renewals/anyOf/0/properties/intervalSeconds/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"};
 if(vErrors === null){
 vErrors = [err43];
@@ -1940,18 +2023,18 @@ vErrors.push(err44);
 errors++;
 }
 }
-var valid17 = _errs150 === errors;
+var valid17 = _errs156 === errors;
 }
 else {
 var valid17 = true;
 }
 if(valid17){
-if(data56.jitterFraction !== undefined && func0.call(data56, "jitterFraction")){
-let data59 = data56.jitterFraction;
-const _errs152 = errors;
-if(errors === _errs152){
-if((typeof data59 == "number") && (isFinite(data59))){
-if(data59 > 0.5 || isNaN(data59)){
+if(data59.jitterFraction !== undefined && func0.call(data59, "jitterFraction")){
+let data62 = data59.jitterFraction;
+const _errs158 = errors;
+if(errors === _errs158){
+if((typeof data62 == "number") && (isFinite(data62))){
+if(data62 > 0.5 || isNaN(data62)){
 const err45 = {instancePath:instancePath+"/renewals/jitterFraction",schemaPath:"#/properties/renewals/anyOf/0/properties/jitterFraction/maximum",keyword:"maximum",params:{comparison: "<=", limit: 0.5},message:"must be <= 0.5"};
 if(vErrors === null){
 vErrors = [err45];
@@ -1962,7 +2045,7 @@ vErrors.push(err45);
 errors++;
 }
 else {
-if(data59 < 0 || isNaN(data59)){
+if(data62 < 0 || isNaN(data62)){
 const err46 = {instancePath:instancePath+"/renewals/jitterFraction",schemaPath:"#/properties/renewals/anyOf/0/properties/jitterFraction/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"};
 if(vErrors === null){
 vErrors = [err46];
@@ -1985,18 +2068,18 @@ vErrors.push(err47);
 errors++;
 }
 }
-var valid17 = _errs152 === errors;
+var valid17 = _errs158 === errors;
 }
 else {
 var valid17 = true;
 }
 if(valid17){
-if(data56.maximumIntervalSeconds !== undefined && func0.call(data56, "maximumIntervalSeconds")){
-let data60 = data56.maximumIntervalSeconds;
-const _errs154 = errors;
-if(errors === _errs154){
-if((typeof data60 == "number") && (isFinite(data60))){
-if(data60 < 0 || isNaN(data60)){
+if(data59.maximumIntervalSeconds !== undefined && func0.call(data59, "maximumIntervalSeconds")){
+let data63 = data59.maximumIntervalSeconds;
+const _errs160 = errors;
+if(errors === _errs160){
+if((typeof data63 == "number") && (isFinite(data63))){
+if(data63 < 0 || isNaN(data63)){
 const err48 = {instancePath:instancePath+"/renewals/maximumIntervalSeconds",schemaPath:"#/properties/renewals/anyOf/0/properties/maximumIntervalSeconds/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"};
 if(vErrors === null){
 vErrors = [err48];
@@ -2018,18 +2101,18 @@ vErrors.push(err49);
 errors++;
 }
 }
-var valid17 = _errs154 === errors;
+var valid17 = _errs160 === errors;
 }
 else {
 var valid17 = true;
 }
 if(valid17){
-if(data56.lastScheduledIntervalSeconds !== undefined && func0.call(data56, "lastScheduledIntervalSeconds")){
-let data61 = data56.lastScheduledIntervalSeconds;
-const _errs156 = errors;
-if(errors === _errs156){
-if((typeof data61 == "number") && (isFinite(data61))){
-if(data61 < 0 || isNaN(data61)){
+if(data59.lastScheduledIntervalSeconds !== undefined && func0.call(data59, "lastScheduledIntervalSeconds")){
+let data64 = data59.lastScheduledIntervalSeconds;
+const _errs162 = errors;
+if(errors === _errs162){
+if((typeof data64 == "number") && (isFinite(data64))){
+if(data64 < 0 || isNaN(data64)){
 const err50 = {instancePath:instancePath+"/renewals/lastScheduledIntervalSeconds",schemaPath:"#/properties/renewals/anyOf/0/properties/lastScheduledIntervalSeconds/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"};
 if(vErrors === null){
 vErrors = [err50];
@@ -2051,19 +2134,19 @@ vErrors.push(err51);
 errors++;
 }
 }
-var valid17 = _errs156 === errors;
+var valid17 = _errs162 === errors;
 }
 else {
 var valid17 = true;
 }
 if(valid17){
-if(data56.nextScheduledIntervalSeconds !== undefined && func0.call(data56, "nextScheduledIntervalSeconds")){
-let data62 = data56.nextScheduledIntervalSeconds;
-const _errs158 = errors;
-const _errs159 = errors;
+if(data59.nextScheduledIntervalSeconds !== undefined && func0.call(data59, "nextScheduledIntervalSeconds")){
+let data65 = data59.nextScheduledIntervalSeconds;
+const _errs164 = errors;
+const _errs165 = errors;
 let valid18 = false;
-const _errs160 = errors;
-if(data62 !== null){
+const _errs166 = errors;
+if(data65 !== null){
 const err52 = {instancePath:instancePath+"/renewals/nextScheduledIntervalSeconds",schemaPath:"#/properties/renewals/anyOf/0/properties/nextScheduledIntervalSeconds/anyOf/0/type",keyword:"type",params:{type: "null"},message:"must be null"};
 if(vErrors === null){
 vErrors = [err52];
@@ -2073,12 +2156,12 @@ vErrors.push(err52);
 }
 errors++;
 }
-var _valid7 = _errs160 === errors;
+var _valid7 = _errs166 === errors;
 valid18 = valid18 || _valid7;
-const _errs162 = errors;
-if(errors === _errs162){
-if((typeof data62 == "number") && (isFinite(data62))){
-if(data62 < 0 || isNaN(data62)){
+const _errs168 = errors;
+if(errors === _errs168){
+if((typeof data65 == "number") && (isFinite(data65))){
+if(data65 < 0 || isNaN(data65)){
 const err53 = {instancePath:instancePath+"/renewals/nextScheduledIntervalSeconds",schemaPath:"#/properties/renewals/anyOf/0/properties/nextScheduledIntervalSeconds/anyOf/1/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"};
 if(vErrors === null){
 vErrors = [err53];
@@ -2100,7 +2183,7 @@ vErrors.push(err54);
 errors++;
 }
 }
-var _valid7 = _errs162 === errors;
+var _valid7 = _errs168 === errors;
 valid18 = valid18 || _valid7;
 if(!valid18){
 const err55 = {instancePath:instancePath+"/renewals/nextScheduledIntervalSeconds",schemaPath:"#/properties/renewals/anyOf/0/properties/nextScheduledIntervalSeconds/anyOf",keyword:"anyOf",params:{},message:"must match a schema in anyOf"};
@@ -2113,28 +2196,28 @@ vErrors.push(err55);
 errors++;
 }
 else {
-errors = _errs159;
+errors = _errs165;
 if(vErrors !== null){
-if(_errs159){
-vErrors.length = _errs159;
+if(_errs165){
+vErrors.length = _errs165;
 }
 else {
 vErrors = null;
 }
 }
 }
-var valid17 = _errs158 === errors;
+var valid17 = _errs164 === errors;
 }
 else {
 var valid17 = true;
 }
 if(valid17){
-if(data56.timeoutSeconds !== undefined && func0.call(data56, "timeoutSeconds")){
-let data63 = data56.timeoutSeconds;
-const _errs164 = errors;
-if(errors === _errs164){
-if((typeof data63 == "number") && (isFinite(data63))){
-if(data63 <= 0 || isNaN(data63)){
+if(data59.timeoutSeconds !== undefined && func0.call(data59, "timeoutSeconds")){
+let data66 = data59.timeoutSeconds;
+const _errs170 = errors;
+if(errors === _errs170){
+if((typeof data66 == "number") && (isFinite(data66))){
+if(data66 <= 0 || isNaN(data66)){
 const err56 = {instancePath:instancePath+"/renewals/timeoutSeconds",schemaPath:"#/properties/renewals/anyOf/0/properties/timeoutSeconds/exclusiveMinimum",keyword:"exclusiveMinimum",params:{comparison: ">", limit: 0},message:"must be > 0"};
 if(vErrors === null){
 vErrors = [err56];
@@ -2156,18 +2239,18 @@ vErrors.push(err57);
 errors++;
 }
 }
-var valid17 = _errs164 === errors;
+var valid17 = _errs170 === errors;
 }
 else {
 var valid17 = true;
 }
 if(valid17){
-if(data56.generation !== undefined && func0.call(data56, "generation")){
-let data64 = data56.generation;
-const _errs166 = errors;
-if(errors === _errs166){
-if(typeof data64 === "string"){
-if(!pattern8.test(data64)){
+if(data59.generation !== undefined && func0.call(data59, "generation")){
+let data67 = data59.generation;
+const _errs172 = errors;
+if(errors === _errs172){
+if(typeof data67 === "string"){
+if(!pattern8.test(data67)){
 const err58 = {instancePath:instancePath+"/renewals/generation",schemaPath:"#/properties/renewals/anyOf/0/properties/generation/pattern",keyword:"pattern",params:{pattern: "^(0|[1-9][0-9]{0,18})$"},message:"must match pattern \""+"^(0|[1-9][0-9]{0,18})$"+"\""};
 if(vErrors === null){
 vErrors = [err58];
@@ -2189,18 +2272,18 @@ vErrors.push(err59);
 errors++;
 }
 }
-var valid17 = _errs166 === errors;
+var valid17 = _errs172 === errors;
 }
 else {
 var valid17 = true;
 }
 if(valid17){
-if(data56.inFlightGeneration !== undefined && func0.call(data56, "inFlightGeneration")){
-let data65 = data56.inFlightGeneration;
-const _errs168 = errors;
-if(errors === _errs168){
-if(typeof data65 === "string"){
-if(!pattern8.test(data65)){
+if(data59.inFlightGeneration !== undefined && func0.call(data59, "inFlightGeneration")){
+let data68 = data59.inFlightGeneration;
+const _errs174 = errors;
+if(errors === _errs174){
+if(typeof data68 === "string"){
+if(!pattern8.test(data68)){
 const err60 = {instancePath:instancePath+"/renewals/inFlightGeneration",schemaPath:"#/properties/renewals/anyOf/0/properties/inFlightGeneration/pattern",keyword:"pattern",params:{pattern: "^(0|[1-9][0-9]{0,18})$"},message:"must match pattern \""+"^(0|[1-9][0-9]{0,18})$"+"\""};
 if(vErrors === null){
 vErrors = [err60];
@@ -2222,16 +2305,16 @@ vErrors.push(err61);
 errors++;
 }
 }
-var valid17 = _errs168 === errors;
+var valid17 = _errs174 === errors;
 }
 else {
 var valid17 = true;
 }
 if(valid17){
-if(data56.attempts !== undefined && func0.call(data56, "attempts")){
-let data66 = data56.attempts;
-const _errs170 = errors;
-if(!(((typeof data66 == "number") && (!(data66 % 1) && !isNaN(data66))) && (isFinite(data66)))){
+if(data59.attempts !== undefined && func0.call(data59, "attempts")){
+let data69 = data59.attempts;
+const _errs176 = errors;
+if(!(((typeof data69 == "number") && (!(data69 % 1) && !isNaN(data69))) && (isFinite(data69)))){
 const err62 = {instancePath:instancePath+"/renewals/attempts",schemaPath:"#/properties/renewals/anyOf/0/properties/attempts/type",keyword:"type",params:{type: "integer"},message:"must be integer"};
 if(vErrors === null){
 vErrors = [err62];
@@ -2241,9 +2324,9 @@ vErrors.push(err62);
 }
 errors++;
 }
-if(errors === _errs170){
-if((typeof data66 == "number") && (isFinite(data66))){
-if(data66 > 9007199254740991 || isNaN(data66)){
+if(errors === _errs176){
+if((typeof data69 == "number") && (isFinite(data69))){
+if(data69 > 9007199254740991 || isNaN(data69)){
 const err63 = {instancePath:instancePath+"/renewals/attempts",schemaPath:"#/properties/renewals/anyOf/0/properties/attempts/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"};
 if(vErrors === null){
 vErrors = [err63];
@@ -2254,7 +2337,7 @@ vErrors.push(err63);
 errors++;
 }
 else {
-if(data66 < 0 || isNaN(data66)){
+if(data69 < 0 || isNaN(data69)){
 const err64 = {instancePath:instancePath+"/renewals/attempts",schemaPath:"#/properties/renewals/anyOf/0/properties/attempts/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"};
 if(vErrors === null){
 vErrors = [err64];
@@ -2267,16 +2350,16 @@ errors++;
 }
 }
 }
-var valid17 = _errs170 === errors;
+var valid17 = _errs176 === errors;
 }
 else {
 var valid17 = true;
 }
 if(valid17){
-if(data56.successes !== undefined && func0.call(data56, "successes")){
-let data67 = data56.successes;
-const _errs172 = errors;
-if(!(((typeof data67 == "number") && (!(data67 % 1) && !isNaN(data67))) && (isFinite(data67)))){
+if(data59.successes !== undefined && func0.call(data59, "successes")){
+let data70 = data59.successes;
+const _errs178 = errors;
+if(!(((typeof data70 == "number") && (!(data70 % 1) && !isNaN(data70))) && (isFinite(data70)))){
 const err65 = {instancePath:instancePath+"/renewals/successes",schemaPath:"#/properties/renewals/anyOf/0/properties/successes/type",keyword:"type",params:{type: "integer"},message:"must be integer"};
 if(vErrors === null){
 vErrors = [err65];
@@ -2286,9 +2369,9 @@ vErrors.push(err65);
 }
 errors++;
 }
-if(errors === _errs172){
-if((typeof data67 == "number") && (isFinite(data67))){
-if(data67 > 9007199254740991 || isNaN(data67)){
+if(errors === _errs178){
+if((typeof data70 == "number") && (isFinite(data70))){
+if(data70 > 9007199254740991 || isNaN(data70)){
 const err66 = {instancePath:instancePath+"/renewals/successes",schemaPath:"#/properties/renewals/anyOf/0/properties/successes/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"};
 if(vErrors === null){
 vErrors = [err66];
@@ -2299,7 +2382,7 @@ vErrors.push(err66);
 errors++;
 }
 else {
-if(data67 < 0 || isNaN(data67)){
+if(data70 < 0 || isNaN(data70)){
 const err67 = {instancePath:instancePath+"/renewals/successes",schemaPath:"#/properties/renewals/anyOf/0/properties/successes/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"};
 if(vErrors === null){
 vErrors = [err67];
@@ -2312,16 +2395,16 @@ errors++;
 }
 }
 }
-var valid17 = _errs172 === errors;
+var valid17 = _errs178 === errors;
 }
 else {
 var valid17 = true;
 }
 if(valid17){
-if(data56.failures !== undefined && func0.call(data56, "failures")){
-let data68 = data56.failures;
-const _errs174 = errors;
-if(!(((typeof data68 == "number") && (!(data68 % 1) && !isNaN(data68))) && (isFinite(data68)))){
+if(data59.failures !== undefined && func0.call(data59, "failures")){
+let data71 = data59.failures;
+const _errs180 = errors;
+if(!(((typeof data71 == "number") && (!(data71 % 1) && !isNaN(data71))) && (isFinite(data71)))){
 const err68 = {instancePath:instancePath+"/renewals/failures",schemaPath:"#/properties/renewals/anyOf/0/properties/failures/type",keyword:"type",params:{type: "integer"},message:"must be integer"};
 if(vErrors === null){
 vErrors = [err68];
@@ -2331,9 +2414,9 @@ vErrors.push(err68);
 }
 errors++;
 }
-if(errors === _errs174){
-if((typeof data68 == "number") && (isFinite(data68))){
-if(data68 > 9007199254740991 || isNaN(data68)){
+if(errors === _errs180){
+if((typeof data71 == "number") && (isFinite(data71))){
+if(data71 > 9007199254740991 || isNaN(data71)){
 const err69 = {instancePath:instancePath+"/renewals/failures",schemaPath:"#/properties/renewals/anyOf/0/properties/failures/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"};
 if(vErrors === null){
 vErrors = [err69];
@@ -2344,7 +2427,7 @@ vErrors.push(err69);
 errors++;
 }
 else {
-if(data68 < 0 || isNaN(data68)){
+if(data71 < 0 || isNaN(data71)){
 const err70 = {instancePath:instancePath+"/renewals/failures",schemaPath:"#/properties/renewals/anyOf/0/properties/failures/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"};
 if(vErrors === null){
 vErrors = [err70];
@@ -2357,18 +2440,18 @@ errors++;
 }
 }
 }
-var valid17 = _errs174 === errors;
+var valid17 = _errs180 === errors;
 }
 else {
 var valid17 = true;
 }
 if(valid17){
-if(data56.totalElapsedSeconds !== undefined && func0.call(data56, "totalElapsedSeconds")){
-let data69 = data56.totalElapsedSeconds;
-const _errs176 = errors;
-if(errors === _errs176){
-if((typeof data69 == "number") && (isFinite(data69))){
-if(data69 < 0 || isNaN(data69)){
+if(data59.totalElapsedSeconds !== undefined && func0.call(data59, "totalElapsedSeconds")){
+let data72 = data59.totalElapsedSeconds;
+const _errs182 = errors;
+if(errors === _errs182){
+if((typeof data72 == "number") && (isFinite(data72))){
+if(data72 < 0 || isNaN(data72)){
 const err71 = {instancePath:instancePath+"/renewals/totalElapsedSeconds",schemaPath:"#/properties/renewals/anyOf/0/properties/totalElapsedSeconds/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"};
 if(vErrors === null){
 vErrors = [err71];
@@ -2390,18 +2473,18 @@ vErrors.push(err72);
 errors++;
 }
 }
-var valid17 = _errs176 === errors;
+var valid17 = _errs182 === errors;
 }
 else {
 var valid17 = true;
 }
 if(valid17){
-if(data56.lastElapsedSeconds !== undefined && func0.call(data56, "lastElapsedSeconds")){
-let data70 = data56.lastElapsedSeconds;
-const _errs178 = errors;
-if(errors === _errs178){
-if((typeof data70 == "number") && (isFinite(data70))){
-if(data70 < 0 || isNaN(data70)){
+if(data59.lastElapsedSeconds !== undefined && func0.call(data59, "lastElapsedSeconds")){
+let data73 = data59.lastElapsedSeconds;
+const _errs184 = errors;
+if(errors === _errs184){
+if((typeof data73 == "number") && (isFinite(data73))){
+if(data73 < 0 || isNaN(data73)){
 const err73 = {instancePath:instancePath+"/renewals/lastElapsedSeconds",schemaPath:"#/properties/renewals/anyOf/0/properties/lastElapsedSeconds/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"};
 if(vErrors === null){
 vErrors = [err73];
@@ -2423,19 +2506,19 @@ vErrors.push(err74);
 errors++;
 }
 }
-var valid17 = _errs178 === errors;
+var valid17 = _errs184 === errors;
 }
 else {
 var valid17 = true;
 }
 if(valid17){
-if(data56.earlier !== undefined && func0.call(data56, "earlier")){
-let data71 = data56.earlier;
-const _errs180 = errors;
-if(errors === _errs180){
-if(data71 && typeof data71 == "object" && !Array.isArray(data71)){
+if(data59.earlier !== undefined && func0.call(data59, "earlier")){
+let data74 = data59.earlier;
+const _errs186 = errors;
+if(errors === _errs186){
+if(data74 && typeof data74 == "object" && !Array.isArray(data74)){
 let missing7;
-if(((((((data71.views === undefined) || (!(func0.call(data71, "views")))) && (missing7 = "views")) || (((data71.attempts === undefined) || (!(func0.call(data71, "attempts")))) && (missing7 = "attempts"))) || (((data71.successes === undefined) || (!(func0.call(data71, "successes")))) && (missing7 = "successes"))) || (((data71.failures === undefined) || (!(func0.call(data71, "failures")))) && (missing7 = "failures"))) || (((data71.totalElapsedSeconds === undefined) || (!(func0.call(data71, "totalElapsedSeconds")))) && (missing7 = "totalElapsedSeconds"))){
+if(((((((data74.views === undefined) || (!(func0.call(data74, "views")))) && (missing7 = "views")) || (((data74.attempts === undefined) || (!(func0.call(data74, "attempts")))) && (missing7 = "attempts"))) || (((data74.successes === undefined) || (!(func0.call(data74, "successes")))) && (missing7 = "successes"))) || (((data74.failures === undefined) || (!(func0.call(data74, "failures")))) && (missing7 = "failures"))) || (((data74.totalElapsedSeconds === undefined) || (!(func0.call(data74, "totalElapsedSeconds")))) && (missing7 = "totalElapsedSeconds"))){
 const err75 = {instancePath:instancePath+"/renewals/earlier",schemaPath:"#/properties/renewals/anyOf/0/properties/earlier/required",keyword:"required",params:{missingProperty: missing7},message:"must have required property '"+missing7+"'"};
 if(vErrors === null){
 vErrors = [err75];
@@ -2446,8 +2529,8 @@ vErrors.push(err75);
 errors++;
 }
 else {
-const _errs182 = errors;
-for(const key7 of Object.keys(data71)){
+const _errs188 = errors;
+for(const key7 of Object.keys(data74)){
 if(!(((((key7 === "views") || (key7 === "attempts")) || (key7 === "successes")) || (key7 === "failures")) || (key7 === "totalElapsedSeconds"))){
 const err76 = {instancePath:instancePath+"/renewals/earlier",schemaPath:"#/properties/renewals/anyOf/0/properties/earlier/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key7},message:"must NOT have additional properties"};
 if(vErrors === null){
@@ -2460,11 +2543,11 @@ errors++;
 break;
 }
 }
-if(_errs182 === errors){
-if(data71.views !== undefined && func0.call(data71, "views")){
-let data72 = data71.views;
-const _errs183 = errors;
-if(!(((typeof data72 == "number") && (!(data72 % 1) && !isNaN(data72))) && (isFinite(data72)))){
+if(_errs188 === errors){
+if(data74.views !== undefined && func0.call(data74, "views")){
+let data75 = data74.views;
+const _errs189 = errors;
+if(!(((typeof data75 == "number") && (!(data75 % 1) && !isNaN(data75))) && (isFinite(data75)))){
 const err77 = {instancePath:instancePath+"/renewals/earlier/views",schemaPath:"#/properties/renewals/anyOf/0/properties/earlier/properties/views/type",keyword:"type",params:{type: "integer"},message:"must be integer"};
 if(vErrors === null){
 vErrors = [err77];
@@ -2474,9 +2557,9 @@ vErrors.push(err77);
 }
 errors++;
 }
-if(errors === _errs183){
-if((typeof data72 == "number") && (isFinite(data72))){
-if(data72 > 9007199254740991 || isNaN(data72)){
+if(errors === _errs189){
+if((typeof data75 == "number") && (isFinite(data75))){
+if(data75 > 9007199254740991 || isNaN(data75)){
 const err78 = {instancePath:instancePath+"/renewals/earlier/views",schemaPath:"#/properties/renewals/anyOf/0/properties/earlier/properties/views/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"};
 if(vErrors === null){
 vErrors = [err78];
@@ -2487,7 +2570,7 @@ vErrors.push(err78);
 errors++;
 }
 else {
-if(data72 < 0 || isNaN(data72)){
+if(data75 < 0 || isNaN(data75)){
 const err79 = {instancePath:instancePath+"/renewals/earlier/views",schemaPath:"#/properties/renewals/anyOf/0/properties/earlier/properties/views/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"};
 if(vErrors === null){
 vErrors = [err79];
@@ -2500,16 +2583,16 @@ errors++;
 }
 }
 }
-var valid19 = _errs183 === errors;
+var valid19 = _errs189 === errors;
 }
 else {
 var valid19 = true;
 }
 if(valid19){
-if(data71.attempts !== undefined && func0.call(data71, "attempts")){
-let data73 = data71.attempts;
-const _errs185 = errors;
-if(!(((typeof data73 == "number") && (!(data73 % 1) && !isNaN(data73))) && (isFinite(data73)))){
+if(data74.attempts !== undefined && func0.call(data74, "attempts")){
+let data76 = data74.attempts;
+const _errs191 = errors;
+if(!(((typeof data76 == "number") && (!(data76 % 1) && !isNaN(data76))) && (isFinite(data76)))){
 const err80 = {instancePath:instancePath+"/renewals/earlier/attempts",schemaPath:"#/properties/renewals/anyOf/0/properties/earlier/properties/attempts/type",keyword:"type",params:{type: "integer"},message:"must be integer"};
 if(vErrors === null){
 vErrors = [err80];
@@ -2519,9 +2602,9 @@ vErrors.push(err80);
 }
 errors++;
 }
-if(errors === _errs185){
-if((typeof data73 == "number") && (isFinite(data73))){
-if(data73 > 9007199254740991 || isNaN(data73)){
+if(errors === _errs191){
+if((typeof data76 == "number") && (isFinite(data76))){
+if(data76 > 9007199254740991 || isNaN(data76)){
 const err81 = {instancePath:instancePath+"/renewals/earlier/attempts",schemaPath:"#/properties/renewals/anyOf/0/properties/earlier/properties/attempts/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"};
 if(vErrors === null){
 vErrors = [err81];
@@ -2532,7 +2615,7 @@ vErrors.push(err81);
 errors++;
 }
 else {
-if(data73 < 0 || isNaN(data73)){
+if(data76 < 0 || isNaN(data76)){
 const err82 = {instancePath:instancePath+"/renewals/earlier/attempts",schemaPath:"#/properties/renewals/anyOf/0/properties/earlier/properties/attempts/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"};
 if(vErrors === null){
 vErrors = [err82];
@@ -2545,16 +2628,16 @@ errors++;
 }
 }
 }
-var valid19 = _errs185 === errors;
+var valid19 = _errs191 === errors;
 }
 else {
 var valid19 = true;
 }
 if(valid19){
-if(data71.successes !== undefined && func0.call(data71, "successes")){
-let data74 = data71.successes;
-const _errs187 = errors;
-if(!(((typeof data74 == "number") && (!(data74 % 1) && !isNaN(data74))) && (isFinite(data74)))){
+if(data74.successes !== undefined && func0.call(data74, "successes")){
+let data77 = data74.successes;
+const _errs193 = errors;
+if(!(((typeof data77 == "number") && (!(data77 % 1) && !isNaN(data77))) && (isFinite(data77)))){
 const err83 = {instancePath:instancePath+"/renewals/earlier/successes",schemaPath:"#/properties/renewals/anyOf/0/properties/earlier/properties/successes/type",keyword:"type",params:{type: "integer"},message:"must be integer"};
 if(vErrors === null){
 vErrors = [err83];
@@ -2564,9 +2647,9 @@ vErrors.push(err83);
 }
 errors++;
 }
-if(errors === _errs187){
-if((typeof data74 == "number") && (isFinite(data74))){
-if(data74 > 9007199254740991 || isNaN(data74)){
+if(errors === _errs193){
+if((typeof data77 == "number") && (isFinite(data77))){
+if(data77 > 9007199254740991 || isNaN(data77)){
 const err84 = {instancePath:instancePath+"/renewals/earlier/successes",schemaPath:"#/properties/renewals/anyOf/0/properties/earlier/properties/successes/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"};
 if(vErrors === null){
 vErrors = [err84];
@@ -2577,7 +2660,7 @@ vErrors.push(err84);
 errors++;
 }
 else {
-if(data74 < 0 || isNaN(data74)){
+if(data77 < 0 || isNaN(data77)){
 const err85 = {instancePath:instancePath+"/renewals/earlier/successes",schemaPath:"#/properties/renewals/anyOf/0/properties/earlier/properties/successes/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"};
 if(vErrors === null){
 vErrors = [err85];
@@ -2590,16 +2673,16 @@ errors++;
 }
 }
 }
-var valid19 = _errs187 === errors;
+var valid19 = _errs193 === errors;
 }
 else {
 var valid19 = true;
 }
 if(valid19){
-if(data71.failures !== undefined && func0.call(data71, "failures")){
-let data75 = data71.failures;
-const _errs189 = errors;
-if(!(((typeof data75 == "number") && (!(data75 % 1) && !isNaN(data75))) && (isFinite(data75)))){
+if(data74.failures !== undefined && func0.call(data74, "failures")){
+let data78 = data74.failures;
+const _errs195 = errors;
+if(!(((typeof data78 == "number") && (!(data78 % 1) && !isNaN(data78))) && (isFinite(data78)))){
 const err86 = {instancePath:instancePath+"/renewals/earlier/failures",schemaPath:"#/properties/renewals/anyOf/0/properties/earlier/properties/failures/type",keyword:"type",params:{type: "integer"},message:"must be integer"};
 if(vErrors === null){
 vErrors = [err86];
@@ -2609,9 +2692,9 @@ vErrors.push(err86);
 }
 errors++;
 }
-if(errors === _errs189){
-if((typeof data75 == "number") && (isFinite(data75))){
-if(data75 > 9007199254740991 || isNaN(data75)){
+if(errors === _errs195){
+if((typeof data78 == "number") && (isFinite(data78))){
+if(data78 > 9007199254740991 || isNaN(data78)){
 const err87 = {instancePath:instancePath+"/renewals/earlier/failures",schemaPath:"#/properties/renewals/anyOf/0/properties/earlier/properties/failures/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"};
 if(vErrors === null){
 vErrors = [err87];
@@ -2622,7 +2705,7 @@ vErrors.push(err87);
 errors++;
 }
 else {
-if(data75 < 0 || isNaN(data75)){
+if(data78 < 0 || isNaN(data78)){
 const err88 = {instancePath:instancePath+"/renewals/earlier/failures",schemaPath:"#/properties/renewals/anyOf/0/properties/earlier/properties/failures/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"};
 if(vErrors === null){
 vErrors = [err88];
@@ -2635,18 +2718,18 @@ errors++;
 }
 }
 }
-var valid19 = _errs189 === errors;
+var valid19 = _errs195 === errors;
 }
 else {
 var valid19 = true;
 }
 if(valid19){
-if(data71.totalElapsedSeconds !== undefined && func0.call(data71, "totalElapsedSeconds")){
-let data76 = data71.totalElapsedSeconds;
-const _errs191 = errors;
-if(errors === _errs191){
-if((typeof data76 == "number") && (isFinite(data76))){
-if(data76 < 0 || isNaN(data76)){
+if(data74.totalElapsedSeconds !== undefined && func0.call(data74, "totalElapsedSeconds")){
+let data79 = data74.totalElapsedSeconds;
+const _errs197 = errors;
+if(errors === _errs197){
+if((typeof data79 == "number") && (isFinite(data79))){
+if(data79 < 0 || isNaN(data79)){
 const err89 = {instancePath:instancePath+"/renewals/earlier/totalElapsedSeconds",schemaPath:"#/properties/renewals/anyOf/0/properties/earlier/properties/totalElapsedSeconds/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"};
 if(vErrors === null){
 vErrors = [err89];
@@ -2668,7 +2751,7 @@ vErrors.push(err90);
 errors++;
 }
 }
-var valid19 = _errs191 === errors;
+var valid19 = _errs197 === errors;
 }
 else {
 var valid19 = true;
@@ -2691,7 +2774,7 @@ vErrors.push(err91);
 errors++;
 }
 }
-var valid17 = _errs180 === errors;
+var valid17 = _errs186 === errors;
 }
 else {
 var valid17 = true;
@@ -2724,10 +2807,10 @@ vErrors.push(err92);
 errors++;
 }
 }
-var _valid6 = _errs145 === errors;
+var _valid6 = _errs151 === errors;
 valid16 = valid16 || _valid6;
-const _errs193 = errors;
-if(data56 !== null){
+const _errs199 = errors;
+if(data59 !== null){
 const err93 = {instancePath:instancePath+"/renewals",schemaPath:"#/properties/renewals/anyOf/1/type",keyword:"type",params:{type: "null"},message:"must be null"};
 if(vErrors === null){
 vErrors = [err93];
@@ -2737,7 +2820,7 @@ vErrors.push(err93);
 }
 errors++;
 }
-var _valid6 = _errs193 === errors;
+var _valid6 = _errs199 === errors;
 valid16 = valid16 || _valid6;
 if(!valid16){
 const err94 = {instancePath:instancePath+"/renewals",schemaPath:"#/properties/renewals/anyOf",keyword:"anyOf",params:{},message:"must match a schema in anyOf"};
@@ -2752,20 +2835,23 @@ validate20.errors = vErrors;
 return false;
 }
 else {
-errors = _errs144;
+errors = _errs150;
 if(vErrors !== null){
-if(_errs144){
-vErrors.length = _errs144;
+if(_errs150){
+vErrors.length = _errs150;
 }
 else {
 vErrors = null;
 }
 }
 }
-var valid0 = _errs143 === errors;
+var valid0 = _errs149 === errors;
 }
 else {
 var valid0 = true;
+}
+}
+}
 }
 }
 }

@@ -6,9 +6,9 @@
  */
 export interface Result {
 /**
- * Version 1 lacks each optional key.
+ * Version 1 lacks each optional key. Version 2 lacks origin, leftoversKilled, usage, and link and nameBase64 of files.
  */
-schema: ("flockstep-result-v1" | "flockstep-result-v2")
+schema: ("flockstep-result-v1" | "flockstep-result-v2" | "flockstep-result-v3")
 epoch: string
 /**
  * Key of the item: the SHA-256 of its content, or another where several inputs have that content.
@@ -49,12 +49,20 @@ bytes: number
 }
 }
 /**
- * @maxItems 65536
+ * @maxItems 16777216
  */
 files: {
 name: string
 sha256: string
 bytes: number
+/**
+ * The file is a symbolic link, and its content is the target.
+ */
+link?: true
+/**
+ * Exact bytes of a name that is not UTF-8.
+ */
+nameBase64?: string
 }[]
 /**
  * SHA-256 of the content, where the key is another.
@@ -91,23 +99,40 @@ finding?: "crash"
  * Why the item failed; absent of one that did not.
  */
 reason?: string
+/**
+ * Which file the input is, however its path was spelled: the origin of an input root and the path below it.
+ */
+origin?: string
+/**
+ * Processes that the command left behind still held its output and were killed.
+ */
+leftoversKilled?: true
+/**
+ * Measured use of resources; a key is absent where it cannot be measured.
+ */
+usage?: {
+cpuMs?: number
+peakMemoryBytes?: number
+}
 digest: string
 }
 
-const schema31 = {"$schema":"https://json-schema.org/draft/2020-12/schema","$id":"flockstep-result-v2","title":"Result","description":"Published result of one execution: results/<2 hex>/<item>.json in the output directory.","type":"object","additionalProperties":false,"required":["schema","epoch","item","name","token","exitStatus","signal","timedOut","durationMs","stdout","stderr","files","digest"],"properties":{"schema":{"type":"string","enum":["flockstep-result-v1","flockstep-result-v2"],"description":"Version 1 lacks each optional key."},"epoch":{"type":"string","pattern":"^[0-9a-f]{64}$"},"item":{"type":"string","pattern":"^[0-9a-f]{64}$","description":"Key of the item: the SHA-256 of its content, or another where several inputs have that content."},"name":{"anyOf":[{"type":"string","pattern":"^[^\\u0000]{0,4096}$"},{"type":"null"}]},"token":{"type":"integer","minimum":1,"maximum":9007199254740991},"exitStatus":{"anyOf":[{"type":"integer","minimum":0,"maximum":255},{"type":"null"}]},"signal":{"anyOf":[{"type":"string","pattern":"^SIG[A-Z0-9]{1,12}$"},{"type":"null"}]},"timedOut":{"type":"boolean"},"durationMs":{"type":"integer","minimum":0,"maximum":9007199254740991},"stdout":{"type":"object","additionalProperties":false,"required":["bytes","sha256","truncated","text","base64"],"properties":{"bytes":{"type":"integer","minimum":0,"maximum":9007199254740991},"sha256":{"type":"string","pattern":"^[0-9a-f]{64}$"},"truncated":{"type":"boolean"},"text":{"anyOf":[{"type":"string","pattern":"^[\\s\\S]{0,65536}$"},{"type":"null"}]},"base64":{"anyOf":[{"type":"string","pattern":"^[A-Za-z0-9+/]{0,87384}={0,2}$"},{"type":"null"}]},"file":{"type":"object","additionalProperties":false,"required":["sha256","bytes"],"properties":{"sha256":{"type":"string","pattern":"^[0-9a-f]{64}$"},"bytes":{"type":"integer","minimum":0,"maximum":9007199254740991}},"description":"Where more of it was kept than here: files/<2 hex>/<sha256>; fewer bytes than were written when it was cut."}}},"stderr":{"type":"object","additionalProperties":false,"required":["bytes","sha256"],"properties":{"bytes":{"type":"integer","minimum":0,"maximum":9007199254740991},"sha256":{"type":"string","pattern":"^[0-9a-f]{64}$"},"truncated":{"type":"boolean"},"text":{"anyOf":[{"type":"string","pattern":"^[\\s\\S]{0,65536}$"},{"type":"null"}]},"base64":{"anyOf":[{"type":"string","pattern":"^[A-Za-z0-9+/]{0,87384}={0,2}$"},{"type":"null"}]},"file":{"type":"object","additionalProperties":false,"required":["sha256","bytes"],"properties":{"sha256":{"type":"string","pattern":"^[0-9a-f]{64}$"},"bytes":{"type":"integer","minimum":0,"maximum":9007199254740991}},"description":"Where more of it was kept than here: files/<2 hex>/<sha256>; fewer bytes than were written when it was cut."}}},"files":{"type":"array","maxItems":65536,"items":{"type":"object","additionalProperties":false,"required":["name","sha256","bytes"],"properties":{"name":{"type":"string","pattern":"^(?=[^\\u0000]{1,4096}$)(?!\\.{1,2}(?:/|$))[^/]+(?:/(?!\\.{1,2}(?:/|$))[^/]+)*$"},"sha256":{"type":"string","pattern":"^[0-9a-f]{64}$"},"bytes":{"type":"integer","minimum":0,"maximum":9007199254740991}}}},"content":{"type":"string","pattern":"^[0-9a-f]{64}$","description":"SHA-256 of the content, where the key is another."},"parent":{"type":"string","pattern":"^[0-9a-f]{64}$","description":"Item whose command left this one's content."},"parameters":{"type":"array","maxItems":256,"description":"Values that the item was made of, instead of a file.","items":{"type":"object","additionalProperties":false,"required":["name","value"],"properties":{"name":{"type":"string","pattern":"^[^\\u0000]{1,256}$"},"value":{"type":"string","pattern":"^[^\\u0000]{0,4096}$"}}}},"attempts":{"type":"integer","minimum":1,"maximum":9007199254740991,"description":"Attempts at the item, this one included."},"startedAt":{"type":"integer","minimum":0,"maximum":9007199254740991,"description":"Unix milliseconds, by the clock of its host."},"host":{"type":"string","pattern":"^[^\\u0000]{1,128}$"},"worker":{"type":"integer","minimum":1,"maximum":65535},"finding":{"type":"string","enum":["crash"],"description":"What the command found out about its input by the way it ended."},"reason":{"type":"string","pattern":"^[^\\u0000]{0,512}$","description":"Why the item failed; absent of one that did not."},"digest":{"type":"string","pattern":"^[0-9a-f]{64}$"}}};
+const schema31 = {"$schema":"https://json-schema.org/draft/2020-12/schema","$id":"flockstep-result-v3","title":"Result","description":"Published result of one execution: results/<2 hex>/<item>.json in the output directory.","type":"object","additionalProperties":false,"required":["schema","epoch","item","name","token","exitStatus","signal","timedOut","durationMs","stdout","stderr","files","digest"],"properties":{"schema":{"type":"string","enum":["flockstep-result-v1","flockstep-result-v2","flockstep-result-v3"],"description":"Version 1 lacks each optional key. Version 2 lacks origin, leftoversKilled, usage, and link and nameBase64 of files."},"epoch":{"type":"string","pattern":"^[0-9a-f]{64}$"},"item":{"type":"string","pattern":"^[0-9a-f]{64}$","description":"Key of the item: the SHA-256 of its content, or another where several inputs have that content."},"name":{"anyOf":[{"type":"string","pattern":"^[^\\u0000]{0,4096}$"},{"type":"null"}]},"token":{"type":"integer","minimum":1,"maximum":9007199254740991},"exitStatus":{"anyOf":[{"type":"integer","minimum":0,"maximum":255},{"type":"null"}]},"signal":{"anyOf":[{"type":"string","pattern":"^SIG[A-Z0-9+-]{1,16}$"},{"type":"null"}]},"timedOut":{"type":"boolean"},"durationMs":{"type":"integer","minimum":0,"maximum":9007199254740991},"stdout":{"type":"object","additionalProperties":false,"required":["bytes","sha256","truncated","text","base64"],"properties":{"bytes":{"type":"integer","minimum":0,"maximum":9007199254740991},"sha256":{"type":"string","pattern":"^[0-9a-f]{64}$"},"truncated":{"type":"boolean"},"text":{"anyOf":[{"type":"string","pattern":"^[\\s\\S]{0,65536}$"},{"type":"null"}]},"base64":{"anyOf":[{"type":"string","pattern":"^[A-Za-z0-9+/]{0,87384}={0,2}$"},{"type":"null"}]},"file":{"type":"object","additionalProperties":false,"required":["sha256","bytes"],"properties":{"sha256":{"type":"string","pattern":"^[0-9a-f]{64}$"},"bytes":{"type":"integer","minimum":0,"maximum":9007199254740991}},"description":"Where more of it was kept than here: files/<2 hex>/<sha256>; fewer bytes than were written when it was cut."}}},"stderr":{"type":"object","additionalProperties":false,"required":["bytes","sha256"],"properties":{"bytes":{"type":"integer","minimum":0,"maximum":9007199254740991},"sha256":{"type":"string","pattern":"^[0-9a-f]{64}$"},"truncated":{"type":"boolean"},"text":{"anyOf":[{"type":"string","pattern":"^[\\s\\S]{0,65536}$"},{"type":"null"}]},"base64":{"anyOf":[{"type":"string","pattern":"^[A-Za-z0-9+/]{0,87384}={0,2}$"},{"type":"null"}]},"file":{"type":"object","additionalProperties":false,"required":["sha256","bytes"],"properties":{"sha256":{"type":"string","pattern":"^[0-9a-f]{64}$"},"bytes":{"type":"integer","minimum":0,"maximum":9007199254740991}},"description":"Where more of it was kept than here: files/<2 hex>/<sha256>; fewer bytes than were written when it was cut."}}},"files":{"type":"array","maxItems":16777216,"items":{"type":"object","additionalProperties":false,"required":["name","sha256","bytes"],"properties":{"name":{"type":"string","pattern":"^(?=[^\\u0000]{1,4096}$)(?!\\.{1,2}(?:/|$))[^/]+(?:/(?!\\.{1,2}(?:/|$))[^/]+)*$"},"sha256":{"type":"string","pattern":"^[0-9a-f]{64}$"},"bytes":{"type":"integer","minimum":0,"maximum":9007199254740991},"link":{"type":"boolean","const":true,"description":"The file is a symbolic link, and its content is the target."},"nameBase64":{"type":"string","pattern":"^[A-Za-z0-9+/]{1,5464}={0,2}$","description":"Exact bytes of a name that is not UTF-8."}}}},"content":{"type":"string","pattern":"^[0-9a-f]{64}$","description":"SHA-256 of the content, where the key is another."},"parent":{"type":"string","pattern":"^[0-9a-f]{64}$","description":"Item whose command left this one's content."},"parameters":{"type":"array","maxItems":256,"description":"Values that the item was made of, instead of a file.","items":{"type":"object","additionalProperties":false,"required":["name","value"],"properties":{"name":{"type":"string","pattern":"^[^\\u0000]{1,256}$"},"value":{"type":"string","pattern":"^[^\\u0000]{0,4096}$"}}}},"attempts":{"type":"integer","minimum":1,"maximum":9007199254740991,"description":"Attempts at the item, this one included."},"startedAt":{"type":"integer","minimum":0,"maximum":9007199254740991,"description":"Unix milliseconds, by the clock of its host."},"host":{"type":"string","pattern":"^[^\\u0000]{1,128}$"},"worker":{"type":"integer","minimum":1,"maximum":65535},"finding":{"type":"string","enum":["crash"],"description":"What the command found out about its input by the way it ended."},"reason":{"type":"string","pattern":"^[^\\u0000]{0,512}$","description":"Why the item failed; absent of one that did not."},"origin":{"type":"string","pattern":"^[^\\u0000]{1,16384}$","description":"Which file the input is, however its path was spelled: the origin of an input root and the path below it."},"leftoversKilled":{"type":"boolean","const":true,"description":"Processes that the command left behind still held its output and were killed."},"usage":{"description":"Measured use of resources; a key is absent where it cannot be measured.","type":"object","additionalProperties":false,"required":[],"properties":{"cpuMs":{"type":"integer","minimum":0,"maximum":9007199254740991},"peakMemoryBytes":{"type":"integer","minimum":0,"maximum":9007199254740991}}},"digest":{"type":"string","pattern":"^[0-9a-f]{64}$"}}};
 const func0 = Object.prototype.hasOwnProperty;
 const pattern4 = new RegExp("^[0-9a-f]{64}$", "u");
 const pattern6 = new RegExp("^[^\\u0000]{0,4096}$", "u");
-const pattern7 = new RegExp("^SIG[A-Z0-9]{1,12}$", "u");
+const pattern7 = new RegExp("^SIG[A-Z0-9+-]{1,16}$", "u");
 const pattern9 = new RegExp("^[\\s\\S]{0,65536}$", "u");
 const pattern10 = new RegExp("^[A-Za-z0-9+/]{0,87384}={0,2}$", "u");
 const pattern16 = new RegExp("^(?=[^\\u0000]{1,4096}$)(?!\\.{1,2}(?:/|$))[^/]+(?:/(?!\\.{1,2}(?:/|$))[^/]+)*$", "u");
-const pattern20 = new RegExp("^[^\\u0000]{1,256}$", "u");
-const pattern22 = new RegExp("^[^\\u0000]{1,128}$", "u");
-const pattern23 = new RegExp("^[^\\u0000]{0,512}$", "u");
+const pattern18 = new RegExp("^[A-Za-z0-9+/]{1,5464}={0,2}$", "u");
+const pattern21 = new RegExp("^[^\\u0000]{1,256}$", "u");
+const pattern23 = new RegExp("^[^\\u0000]{1,128}$", "u");
+const pattern24 = new RegExp("^[^\\u0000]{0,512}$", "u");
+const pattern25 = new RegExp("^[^\\u0000]{1,16384}$", "u");
 
 function validate20(data, {instancePath="", parentData, parentDataProperty, rootData=data, dynamicAnchors={}}={}){
-/*# sourceURL="flockstep-result-v2" */;
+/*# sourceURL="flockstep-result-v3" */;
 let vErrors = null;
 let errors = 0;
 const evaluated0 = validate20.evaluated;
@@ -141,7 +166,7 @@ if(typeof data0 !== "string"){
 validate20.errors = [{instancePath:instancePath+"/schema",schemaPath:"#/properties/schema/type",keyword:"type",params:{type: "string"},message:"must be string"}];
 return false;
 }
-if(!((data0 === "flockstep-result-v1") || (data0 === "flockstep-result-v2"))){
+if(!(((data0 === "flockstep-result-v1") || (data0 === "flockstep-result-v2")) || (data0 === "flockstep-result-v3"))){
 validate20.errors = [{instancePath:instancePath+"/schema",schemaPath:"#/properties/schema/enum",keyword:"enum",params:{allowedValues: schema31.properties.schema.enum},message:"must be equal to one of the allowed values"}];
 return false;
 }
@@ -389,7 +414,7 @@ const _errs24 = errors;
 if(errors === _errs24){
 if(typeof data6 === "string"){
 if(!pattern7.test(data6)){
-const err9 = {instancePath:instancePath+"/signal",schemaPath:"#/properties/signal/anyOf/0/pattern",keyword:"pattern",params:{pattern: "^SIG[A-Z0-9]{1,12}$"},message:"must match pattern \""+"^SIG[A-Z0-9]{1,12}$"+"\""};
+const err9 = {instancePath:instancePath+"/signal",schemaPath:"#/properties/signal/anyOf/0/pattern",keyword:"pattern",params:{pattern: "^SIG[A-Z0-9+-]{1,16}$"},message:"must match pattern \""+"^SIG[A-Z0-9+-]{1,16}$"+"\""};
 if(vErrors === null){
 vErrors = [err9];
 }
@@ -1154,8 +1179,8 @@ let data27 = data.files;
 const _errs88 = errors;
 if(errors === _errs88){
 if(Array.isArray(data27)){
-if(data27.length > 65536){
-validate20.errors = [{instancePath:instancePath+"/files",schemaPath:"#/properties/files/maxItems",keyword:"maxItems",params:{limit: 65536},message:"must NOT have more than 65536 items"}];
+if(data27.length > 16777216){
+validate20.errors = [{instancePath:instancePath+"/files",schemaPath:"#/properties/files/maxItems",keyword:"maxItems",params:{limit: 16777216},message:"must NOT have more than 16777216 items"}];
 return false;
 }
 else {
@@ -1174,7 +1199,7 @@ return false;
 else {
 const _errs92 = errors;
 for(const key5 of Object.keys(data28)){
-if(!(((key5 === "name") || (key5 === "sha256")) || (key5 === "bytes"))){
+if(!(((((key5 === "name") || (key5 === "sha256")) || (key5 === "bytes")) || (key5 === "link")) || (key5 === "nameBase64"))){
 validate20.errors = [{instancePath:instancePath+"/files/" + i0,schemaPath:"#/properties/files/items/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key5},message:"must NOT have additional properties"}];
 return false;
 break;
@@ -1249,6 +1274,46 @@ var valid13 = _errs97 === errors;
 else {
 var valid13 = true;
 }
+if(valid13){
+if(data28.link !== undefined && func0.call(data28, "link")){
+let data32 = data28.link;
+const _errs99 = errors;
+if(typeof data32 !== "boolean"){
+validate20.errors = [{instancePath:instancePath+"/files/" + i0+"/link",schemaPath:"#/properties/files/items/properties/link/type",keyword:"type",params:{type: "boolean"},message:"must be boolean"}];
+return false;
+}
+if(true !== data32){
+validate20.errors = [{instancePath:instancePath+"/files/" + i0+"/link",schemaPath:"#/properties/files/items/properties/link/const",keyword:"const",params:{allowedValue: true},message:"must be equal to constant"}];
+return false;
+}
+var valid13 = _errs99 === errors;
+}
+else {
+var valid13 = true;
+}
+if(valid13){
+if(data28.nameBase64 !== undefined && func0.call(data28, "nameBase64")){
+let data33 = data28.nameBase64;
+const _errs101 = errors;
+if(errors === _errs101){
+if(typeof data33 === "string"){
+if(!pattern18.test(data33)){
+validate20.errors = [{instancePath:instancePath+"/files/" + i0+"/nameBase64",schemaPath:"#/properties/files/items/properties/nameBase64/pattern",keyword:"pattern",params:{pattern: "^[A-Za-z0-9+/]{1,5464}={0,2}$"},message:"must match pattern \""+"^[A-Za-z0-9+/]{1,5464}={0,2}$"+"\""}];
+return false;
+}
+}
+else {
+validate20.errors = [{instancePath:instancePath+"/files/" + i0+"/nameBase64",schemaPath:"#/properties/files/items/properties/nameBase64/type",keyword:"type",params:{type: "string"},message:"must be string"}];
+return false;
+}
+}
+var valid13 = _errs101 === errors;
+}
+else {
+var valid13 = true;
+}
+}
+}
 }
 }
 }
@@ -1278,11 +1343,11 @@ var valid0 = true;
 }
 if(valid0){
 if(data.content !== undefined && func0.call(data, "content")){
-let data32 = data.content;
-const _errs99 = errors;
-if(errors === _errs99){
-if(typeof data32 === "string"){
-if(!pattern4.test(data32)){
+let data34 = data.content;
+const _errs103 = errors;
+if(errors === _errs103){
+if(typeof data34 === "string"){
+if(!pattern4.test(data34)){
 validate20.errors = [{instancePath:instancePath+"/content",schemaPath:"#/properties/content/pattern",keyword:"pattern",params:{pattern: "^[0-9a-f]{64}$"},message:"must match pattern \""+"^[0-9a-f]{64}$"+"\""}];
 return false;
 }
@@ -1292,18 +1357,18 @@ validate20.errors = [{instancePath:instancePath+"/content",schemaPath:"#/propert
 return false;
 }
 }
-var valid0 = _errs99 === errors;
+var valid0 = _errs103 === errors;
 }
 else {
 var valid0 = true;
 }
 if(valid0){
 if(data.parent !== undefined && func0.call(data, "parent")){
-let data33 = data.parent;
-const _errs101 = errors;
-if(errors === _errs101){
-if(typeof data33 === "string"){
-if(!pattern4.test(data33)){
+let data35 = data.parent;
+const _errs105 = errors;
+if(errors === _errs105){
+if(typeof data35 === "string"){
+if(!pattern4.test(data35)){
 validate20.errors = [{instancePath:instancePath+"/parent",schemaPath:"#/properties/parent/pattern",keyword:"pattern",params:{pattern: "^[0-9a-f]{64}$"},message:"must match pattern \""+"^[0-9a-f]{64}$"+"\""}];
 return false;
 }
@@ -1313,50 +1378,50 @@ validate20.errors = [{instancePath:instancePath+"/parent",schemaPath:"#/properti
 return false;
 }
 }
-var valid0 = _errs101 === errors;
+var valid0 = _errs105 === errors;
 }
 else {
 var valid0 = true;
 }
 if(valid0){
 if(data.parameters !== undefined && func0.call(data, "parameters")){
-let data34 = data.parameters;
-const _errs103 = errors;
-if(errors === _errs103){
-if(Array.isArray(data34)){
-if(data34.length > 256){
+let data36 = data.parameters;
+const _errs107 = errors;
+if(errors === _errs107){
+if(Array.isArray(data36)){
+if(data36.length > 256){
 validate20.errors = [{instancePath:instancePath+"/parameters",schemaPath:"#/properties/parameters/maxItems",keyword:"maxItems",params:{limit: 256},message:"must NOT have more than 256 items"}];
 return false;
 }
 else {
 var valid14 = true;
-const len1 = data34.length;
+const len1 = data36.length;
 for(let i1=0; i1<len1; i1++){
-let data35 = data34[i1];
-const _errs105 = errors;
-if(errors === _errs105){
-if(data35 && typeof data35 == "object" && !Array.isArray(data35)){
+let data37 = data36[i1];
+const _errs109 = errors;
+if(errors === _errs109){
+if(data37 && typeof data37 == "object" && !Array.isArray(data37)){
 let missing6;
-if((((data35.name === undefined) || (!(func0.call(data35, "name")))) && (missing6 = "name")) || (((data35.value === undefined) || (!(func0.call(data35, "value")))) && (missing6 = "value"))){
+if((((data37.name === undefined) || (!(func0.call(data37, "name")))) && (missing6 = "name")) || (((data37.value === undefined) || (!(func0.call(data37, "value")))) && (missing6 = "value"))){
 validate20.errors = [{instancePath:instancePath+"/parameters/" + i1,schemaPath:"#/properties/parameters/items/required",keyword:"required",params:{missingProperty: missing6},message:"must have required property '"+missing6+"'"}];
 return false;
 }
 else {
-const _errs107 = errors;
-for(const key6 of Object.keys(data35)){
+const _errs111 = errors;
+for(const key6 of Object.keys(data37)){
 if(!((key6 === "name") || (key6 === "value"))){
 validate20.errors = [{instancePath:instancePath+"/parameters/" + i1,schemaPath:"#/properties/parameters/items/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key6},message:"must NOT have additional properties"}];
 return false;
 break;
 }
 }
-if(_errs107 === errors){
-if(data35.name !== undefined && func0.call(data35, "name")){
-let data36 = data35.name;
-const _errs108 = errors;
-if(errors === _errs108){
-if(typeof data36 === "string"){
-if(!pattern20.test(data36)){
+if(_errs111 === errors){
+if(data37.name !== undefined && func0.call(data37, "name")){
+let data38 = data37.name;
+const _errs112 = errors;
+if(errors === _errs112){
+if(typeof data38 === "string"){
+if(!pattern21.test(data38)){
 validate20.errors = [{instancePath:instancePath+"/parameters/" + i1+"/name",schemaPath:"#/properties/parameters/items/properties/name/pattern",keyword:"pattern",params:{pattern: "^[^\\u0000]{1,256}$"},message:"must match pattern \""+"^[^\\u0000]{1,256}$"+"\""}];
 return false;
 }
@@ -1366,18 +1431,18 @@ validate20.errors = [{instancePath:instancePath+"/parameters/" + i1+"/name",sche
 return false;
 }
 }
-var valid15 = _errs108 === errors;
+var valid15 = _errs112 === errors;
 }
 else {
 var valid15 = true;
 }
 if(valid15){
-if(data35.value !== undefined && func0.call(data35, "value")){
-let data37 = data35.value;
-const _errs110 = errors;
-if(errors === _errs110){
-if(typeof data37 === "string"){
-if(!pattern6.test(data37)){
+if(data37.value !== undefined && func0.call(data37, "value")){
+let data39 = data37.value;
+const _errs114 = errors;
+if(errors === _errs114){
+if(typeof data39 === "string"){
+if(!pattern6.test(data39)){
 validate20.errors = [{instancePath:instancePath+"/parameters/" + i1+"/value",schemaPath:"#/properties/parameters/items/properties/value/pattern",keyword:"pattern",params:{pattern: "^[^\\u0000]{0,4096}$"},message:"must match pattern \""+"^[^\\u0000]{0,4096}$"+"\""}];
 return false;
 }
@@ -1387,7 +1452,7 @@ validate20.errors = [{instancePath:instancePath+"/parameters/" + i1+"/value",sch
 return false;
 }
 }
-var valid15 = _errs110 === errors;
+var valid15 = _errs114 === errors;
 }
 else {
 var valid15 = true;
@@ -1401,7 +1466,7 @@ validate20.errors = [{instancePath:instancePath+"/parameters/" + i1,schemaPath:"
 return false;
 }
 }
-var valid14 = _errs105 === errors;
+var valid14 = _errs109 === errors;
 if(!valid14){
 break;
 }
@@ -1413,79 +1478,31 @@ validate20.errors = [{instancePath:instancePath+"/parameters",schemaPath:"#/prop
 return false;
 }
 }
-var valid0 = _errs103 === errors;
+var valid0 = _errs107 === errors;
 }
 else {
 var valid0 = true;
 }
 if(valid0){
 if(data.attempts !== undefined && func0.call(data, "attempts")){
-let data38 = data.attempts;
-const _errs112 = errors;
-if(!(((typeof data38 == "number") && (!(data38 % 1) && !isNaN(data38))) && (isFinite(data38)))){
+let data40 = data.attempts;
+const _errs116 = errors;
+if(!(((typeof data40 == "number") && (!(data40 % 1) && !isNaN(data40))) && (isFinite(data40)))){
 validate20.errors = [{instancePath:instancePath+"/attempts",schemaPath:"#/properties/attempts/type",keyword:"type",params:{type: "integer"},message:"must be integer"}];
 return false;
 }
-if(errors === _errs112){
-if((typeof data38 == "number") && (isFinite(data38))){
-if(data38 > 9007199254740991 || isNaN(data38)){
+if(errors === _errs116){
+if((typeof data40 == "number") && (isFinite(data40))){
+if(data40 > 9007199254740991 || isNaN(data40)){
 validate20.errors = [{instancePath:instancePath+"/attempts",schemaPath:"#/properties/attempts/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"}];
 return false;
 }
 else {
-if(data38 < 1 || isNaN(data38)){
+if(data40 < 1 || isNaN(data40)){
 validate20.errors = [{instancePath:instancePath+"/attempts",schemaPath:"#/properties/attempts/minimum",keyword:"minimum",params:{comparison: ">=", limit: 1},message:"must be >= 1"}];
 return false;
 }
 }
-}
-}
-var valid0 = _errs112 === errors;
-}
-else {
-var valid0 = true;
-}
-if(valid0){
-if(data.startedAt !== undefined && func0.call(data, "startedAt")){
-let data39 = data.startedAt;
-const _errs114 = errors;
-if(!(((typeof data39 == "number") && (!(data39 % 1) && !isNaN(data39))) && (isFinite(data39)))){
-validate20.errors = [{instancePath:instancePath+"/startedAt",schemaPath:"#/properties/startedAt/type",keyword:"type",params:{type: "integer"},message:"must be integer"}];
-return false;
-}
-if(errors === _errs114){
-if((typeof data39 == "number") && (isFinite(data39))){
-if(data39 > 9007199254740991 || isNaN(data39)){
-validate20.errors = [{instancePath:instancePath+"/startedAt",schemaPath:"#/properties/startedAt/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"}];
-return false;
-}
-else {
-if(data39 < 0 || isNaN(data39)){
-validate20.errors = [{instancePath:instancePath+"/startedAt",schemaPath:"#/properties/startedAt/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"}];
-return false;
-}
-}
-}
-}
-var valid0 = _errs114 === errors;
-}
-else {
-var valid0 = true;
-}
-if(valid0){
-if(data.host !== undefined && func0.call(data, "host")){
-let data40 = data.host;
-const _errs116 = errors;
-if(errors === _errs116){
-if(typeof data40 === "string"){
-if(!pattern22.test(data40)){
-validate20.errors = [{instancePath:instancePath+"/host",schemaPath:"#/properties/host/pattern",keyword:"pattern",params:{pattern: "^[^\\u0000]{1,128}$"},message:"must match pattern \""+"^[^\\u0000]{1,128}$"+"\""}];
-return false;
-}
-}
-else {
-validate20.errors = [{instancePath:instancePath+"/host",schemaPath:"#/properties/host/type",keyword:"type",params:{type: "string"},message:"must be string"}];
-return false;
 }
 }
 var valid0 = _errs116 === errors;
@@ -1494,22 +1511,22 @@ else {
 var valid0 = true;
 }
 if(valid0){
-if(data.worker !== undefined && func0.call(data, "worker")){
-let data41 = data.worker;
+if(data.startedAt !== undefined && func0.call(data, "startedAt")){
+let data41 = data.startedAt;
 const _errs118 = errors;
 if(!(((typeof data41 == "number") && (!(data41 % 1) && !isNaN(data41))) && (isFinite(data41)))){
-validate20.errors = [{instancePath:instancePath+"/worker",schemaPath:"#/properties/worker/type",keyword:"type",params:{type: "integer"},message:"must be integer"}];
+validate20.errors = [{instancePath:instancePath+"/startedAt",schemaPath:"#/properties/startedAt/type",keyword:"type",params:{type: "integer"},message:"must be integer"}];
 return false;
 }
 if(errors === _errs118){
 if((typeof data41 == "number") && (isFinite(data41))){
-if(data41 > 65535 || isNaN(data41)){
-validate20.errors = [{instancePath:instancePath+"/worker",schemaPath:"#/properties/worker/maximum",keyword:"maximum",params:{comparison: "<=", limit: 65535},message:"must be <= 65535"}];
+if(data41 > 9007199254740991 || isNaN(data41)){
+validate20.errors = [{instancePath:instancePath+"/startedAt",schemaPath:"#/properties/startedAt/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"}];
 return false;
 }
 else {
-if(data41 < 1 || isNaN(data41)){
-validate20.errors = [{instancePath:instancePath+"/worker",schemaPath:"#/properties/worker/minimum",keyword:"minimum",params:{comparison: ">=", limit: 1},message:"must be >= 1"}];
+if(data41 < 0 || isNaN(data41)){
+validate20.errors = [{instancePath:instancePath+"/startedAt",schemaPath:"#/properties/startedAt/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"}];
 return false;
 }
 }
@@ -1521,16 +1538,20 @@ else {
 var valid0 = true;
 }
 if(valid0){
-if(data.finding !== undefined && func0.call(data, "finding")){
-let data42 = data.finding;
+if(data.host !== undefined && func0.call(data, "host")){
+let data42 = data.host;
 const _errs120 = errors;
-if(typeof data42 !== "string"){
-validate20.errors = [{instancePath:instancePath+"/finding",schemaPath:"#/properties/finding/type",keyword:"type",params:{type: "string"},message:"must be string"}];
+if(errors === _errs120){
+if(typeof data42 === "string"){
+if(!pattern23.test(data42)){
+validate20.errors = [{instancePath:instancePath+"/host",schemaPath:"#/properties/host/pattern",keyword:"pattern",params:{pattern: "^[^\\u0000]{1,128}$"},message:"must match pattern \""+"^[^\\u0000]{1,128}$"+"\""}];
 return false;
 }
-if(!(data42 === "crash")){
-validate20.errors = [{instancePath:instancePath+"/finding",schemaPath:"#/properties/finding/enum",keyword:"enum",params:{allowedValues: schema31.properties.finding.enum},message:"must be equal to one of the allowed values"}];
+}
+else {
+validate20.errors = [{instancePath:instancePath+"/host",schemaPath:"#/properties/host/type",keyword:"type",params:{type: "string"},message:"must be string"}];
 return false;
+}
 }
 var valid0 = _errs120 === errors;
 }
@@ -1538,12 +1559,56 @@ else {
 var valid0 = true;
 }
 if(valid0){
-if(data.reason !== undefined && func0.call(data, "reason")){
-let data43 = data.reason;
+if(data.worker !== undefined && func0.call(data, "worker")){
+let data43 = data.worker;
 const _errs122 = errors;
+if(!(((typeof data43 == "number") && (!(data43 % 1) && !isNaN(data43))) && (isFinite(data43)))){
+validate20.errors = [{instancePath:instancePath+"/worker",schemaPath:"#/properties/worker/type",keyword:"type",params:{type: "integer"},message:"must be integer"}];
+return false;
+}
 if(errors === _errs122){
-if(typeof data43 === "string"){
-if(!pattern23.test(data43)){
+if((typeof data43 == "number") && (isFinite(data43))){
+if(data43 > 65535 || isNaN(data43)){
+validate20.errors = [{instancePath:instancePath+"/worker",schemaPath:"#/properties/worker/maximum",keyword:"maximum",params:{comparison: "<=", limit: 65535},message:"must be <= 65535"}];
+return false;
+}
+else {
+if(data43 < 1 || isNaN(data43)){
+validate20.errors = [{instancePath:instancePath+"/worker",schemaPath:"#/properties/worker/minimum",keyword:"minimum",params:{comparison: ">=", limit: 1},message:"must be >= 1"}];
+return false;
+}
+}
+}
+}
+var valid0 = _errs122 === errors;
+}
+else {
+var valid0 = true;
+}
+if(valid0){
+if(data.finding !== undefined && func0.call(data, "finding")){
+let data44 = data.finding;
+const _errs124 = errors;
+if(typeof data44 !== "string"){
+validate20.errors = [{instancePath:instancePath+"/finding",schemaPath:"#/properties/finding/type",keyword:"type",params:{type: "string"},message:"must be string"}];
+return false;
+}
+if(!(data44 === "crash")){
+validate20.errors = [{instancePath:instancePath+"/finding",schemaPath:"#/properties/finding/enum",keyword:"enum",params:{allowedValues: schema31.properties.finding.enum},message:"must be equal to one of the allowed values"}];
+return false;
+}
+var valid0 = _errs124 === errors;
+}
+else {
+var valid0 = true;
+}
+if(valid0){
+if(data.reason !== undefined && func0.call(data, "reason")){
+let data45 = data.reason;
+const _errs126 = errors;
+if(errors === _errs126){
+if(typeof data45 === "string"){
+if(!pattern24.test(data45)){
 validate20.errors = [{instancePath:instancePath+"/reason",schemaPath:"#/properties/reason/pattern",keyword:"pattern",params:{pattern: "^[^\\u0000]{0,512}$"},message:"must match pattern \""+"^[^\\u0000]{0,512}$"+"\""}];
 return false;
 }
@@ -1553,18 +1618,137 @@ validate20.errors = [{instancePath:instancePath+"/reason",schemaPath:"#/properti
 return false;
 }
 }
-var valid0 = _errs122 === errors;
+var valid0 = _errs126 === errors;
+}
+else {
+var valid0 = true;
+}
+if(valid0){
+if(data.origin !== undefined && func0.call(data, "origin")){
+let data46 = data.origin;
+const _errs128 = errors;
+if(errors === _errs128){
+if(typeof data46 === "string"){
+if(!pattern25.test(data46)){
+validate20.errors = [{instancePath:instancePath+"/origin",schemaPath:"#/properties/origin/pattern",keyword:"pattern",params:{pattern: "^[^\\u0000]{1,16384}$"},message:"must match pattern \""+"^[^\\u0000]{1,16384}$"+"\""}];
+return false;
+}
+}
+else {
+validate20.errors = [{instancePath:instancePath+"/origin",schemaPath:"#/properties/origin/type",keyword:"type",params:{type: "string"},message:"must be string"}];
+return false;
+}
+}
+var valid0 = _errs128 === errors;
+}
+else {
+var valid0 = true;
+}
+if(valid0){
+if(data.leftoversKilled !== undefined && func0.call(data, "leftoversKilled")){
+let data47 = data.leftoversKilled;
+const _errs130 = errors;
+if(typeof data47 !== "boolean"){
+validate20.errors = [{instancePath:instancePath+"/leftoversKilled",schemaPath:"#/properties/leftoversKilled/type",keyword:"type",params:{type: "boolean"},message:"must be boolean"}];
+return false;
+}
+if(true !== data47){
+validate20.errors = [{instancePath:instancePath+"/leftoversKilled",schemaPath:"#/properties/leftoversKilled/const",keyword:"const",params:{allowedValue: true},message:"must be equal to constant"}];
+return false;
+}
+var valid0 = _errs130 === errors;
+}
+else {
+var valid0 = true;
+}
+if(valid0){
+if(data.usage !== undefined && func0.call(data, "usage")){
+let data48 = data.usage;
+const _errs132 = errors;
+if(errors === _errs132){
+if(data48 && typeof data48 == "object" && !Array.isArray(data48)){
+const _errs134 = errors;
+for(const key7 of Object.keys(data48)){
+if(!((key7 === "cpuMs") || (key7 === "peakMemoryBytes"))){
+validate20.errors = [{instancePath:instancePath+"/usage",schemaPath:"#/properties/usage/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key7},message:"must NOT have additional properties"}];
+return false;
+break;
+}
+}
+if(_errs134 === errors){
+if(data48.cpuMs !== undefined && func0.call(data48, "cpuMs")){
+let data49 = data48.cpuMs;
+const _errs135 = errors;
+if(!(((typeof data49 == "number") && (!(data49 % 1) && !isNaN(data49))) && (isFinite(data49)))){
+validate20.errors = [{instancePath:instancePath+"/usage/cpuMs",schemaPath:"#/properties/usage/properties/cpuMs/type",keyword:"type",params:{type: "integer"},message:"must be integer"}];
+return false;
+}
+if(errors === _errs135){
+if((typeof data49 == "number") && (isFinite(data49))){
+if(data49 > 9007199254740991 || isNaN(data49)){
+validate20.errors = [{instancePath:instancePath+"/usage/cpuMs",schemaPath:"#/properties/usage/properties/cpuMs/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"}];
+return false;
+}
+else {
+if(data49 < 0 || isNaN(data49)){
+validate20.errors = [{instancePath:instancePath+"/usage/cpuMs",schemaPath:"#/properties/usage/properties/cpuMs/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"}];
+return false;
+}
+}
+}
+}
+var valid16 = _errs135 === errors;
+}
+else {
+var valid16 = true;
+}
+if(valid16){
+if(data48.peakMemoryBytes !== undefined && func0.call(data48, "peakMemoryBytes")){
+let data50 = data48.peakMemoryBytes;
+const _errs137 = errors;
+if(!(((typeof data50 == "number") && (!(data50 % 1) && !isNaN(data50))) && (isFinite(data50)))){
+validate20.errors = [{instancePath:instancePath+"/usage/peakMemoryBytes",schemaPath:"#/properties/usage/properties/peakMemoryBytes/type",keyword:"type",params:{type: "integer"},message:"must be integer"}];
+return false;
+}
+if(errors === _errs137){
+if((typeof data50 == "number") && (isFinite(data50))){
+if(data50 > 9007199254740991 || isNaN(data50)){
+validate20.errors = [{instancePath:instancePath+"/usage/peakMemoryBytes",schemaPath:"#/properties/usage/properties/peakMemoryBytes/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"}];
+return false;
+}
+else {
+if(data50 < 0 || isNaN(data50)){
+validate20.errors = [{instancePath:instancePath+"/usage/peakMemoryBytes",schemaPath:"#/properties/usage/properties/peakMemoryBytes/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"}];
+return false;
+}
+}
+}
+}
+var valid16 = _errs137 === errors;
+}
+else {
+var valid16 = true;
+}
+}
+}
+}
+else {
+validate20.errors = [{instancePath:instancePath+"/usage",schemaPath:"#/properties/usage/type",keyword:"type",params:{type: "object"},message:"must be object"}];
+return false;
+}
+}
+var valid0 = _errs132 === errors;
 }
 else {
 var valid0 = true;
 }
 if(valid0){
 if(data.digest !== undefined && func0.call(data, "digest")){
-let data44 = data.digest;
-const _errs124 = errors;
-if(errors === _errs124){
-if(typeof data44 === "string"){
-if(!pattern4.test(data44)){
+let data51 = data.digest;
+const _errs139 = errors;
+if(errors === _errs139){
+if(typeof data51 === "string"){
+if(!pattern4.test(data51)){
 validate20.errors = [{instancePath:instancePath+"/digest",schemaPath:"#/properties/digest/pattern",keyword:"pattern",params:{pattern: "^[0-9a-f]{64}$"},message:"must match pattern \""+"^[0-9a-f]{64}$"+"\""}];
 return false;
 }
@@ -1574,10 +1758,13 @@ validate20.errors = [{instancePath:instancePath+"/digest",schemaPath:"#/properti
 return false;
 }
 }
-var valid0 = _errs124 === errors;
+var valid0 = _errs139 === errors;
 }
 else {
 var valid0 = true;
+}
+}
+}
 }
 }
 }

@@ -6,9 +6,9 @@
  */
 export interface Roster {
 /**
- * Version 1: of a release that reads version 1 of the ledger's records alone. Version 2: of one that speaks otherwise while the lock is proved. Version 3: of one that reads version 4 of transactions at most. Version 4: of one that reads every register and proves the lock client by client. Version 5: of one that reads version 3 of frames at most.
+ * Version 1: of a release that reads version 1 of the ledger's records alone. Version 2: of one that speaks otherwise while the lock is proved. Version 3: of one that reads version 4 of transactions at most. Version 4: of one that reads every register and proves the lock client by client. Version 5: of one that reads version 3 of frames at most. Version 6: of one that knows no selections.
  */
-schema: ("flockstep-roster-v1" | "flockstep-roster-v2" | "flockstep-roster-v3" | "flockstep-roster-v4" | "flockstep-roster-v5" | "flockstep-roster-v6")
+schema: ("flockstep-roster-v1" | "flockstep-roster-v2" | "flockstep-roster-v3" | "flockstep-roster-v4" | "flockstep-roster-v5" | "flockstep-roster-v6" | "flockstep-roster-v7")
 run: string
 incarnation: string
 rank: (null | number)
@@ -36,10 +36,14 @@ wants: ("found" | "join")
  * Digest of the timing of renewals: who joins must have that of the others.
  */
 timing: string
+/**
+ * Kind of lock that the master asks for; absent: flock.
+ */
+lock?: ("auto" | "flock" | "fcntl" | "names")
 digest: string
 }
 
-const schema31 = {"$schema":"https://json-schema.org/draft/2020-12/schema","$id":"flockstep-roster-v6","title":"Roster","description":"A master announces itself to its run.","type":"object","additionalProperties":false,"required":["schema","run","incarnation","rank","size","epoch","configuration","clusterKey","capacity","host","pid","wants","timing","digest"],"properties":{"schema":{"type":"string","enum":["flockstep-roster-v1","flockstep-roster-v2","flockstep-roster-v3","flockstep-roster-v4","flockstep-roster-v5","flockstep-roster-v6"],"description":"Version 1: of a release that reads version 1 of the ledger's records alone. Version 2: of one that speaks otherwise while the lock is proved. Version 3: of one that reads version 4 of transactions at most. Version 4: of one that reads every register and proves the lock client by client. Version 5: of one that reads version 3 of frames at most."},"run":{"type":"string","pattern":"^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$"},"incarnation":{"type":"string","pattern":"^[0-9a-f]{32}$"},"rank":{"anyOf":[{"type":"null"},{"type":"integer","minimum":0,"maximum":65535}]},"size":{"type":"integer","minimum":1,"maximum":65536},"epoch":{"type":"string","pattern":"^([0-9a-f]{64})?$","description":"Epoch asked for, or empty."},"configuration":{"type":"string","pattern":"^[0-9a-f]{64}$"},"clusterKey":{"type":"string","pattern":"^([0-9a-f]{64})?$","description":"Tells two cluster keys apart and nothing else of them; empty without one."},"capacity":{"type":"integer","minimum":4096,"maximum":16777216,"description":"Bytes of one register line."},"host":{"type":"string","pattern":"^[^\\u0000]{0,512}$"},"pid":{"type":"integer","minimum":0,"maximum":9007199254740991},"wants":{"type":"string","enum":["found","join"],"description":"Be one of a view of `size` masters, or be taken into the view that lives here."},"timing":{"type":"string","pattern":"^[0-9a-f]{64}$","description":"Digest of the timing of renewals: who joins must have that of the others."},"digest":{"type":"string","pattern":"^[0-9a-f]{64}$"}}};
+const schema31 = {"$schema":"https://json-schema.org/draft/2020-12/schema","$id":"flockstep-roster-v7","title":"Roster","description":"A master announces itself to its run.","type":"object","additionalProperties":false,"required":["schema","run","incarnation","rank","size","epoch","configuration","clusterKey","capacity","host","pid","wants","timing","digest"],"properties":{"schema":{"type":"string","enum":["flockstep-roster-v1","flockstep-roster-v2","flockstep-roster-v3","flockstep-roster-v4","flockstep-roster-v5","flockstep-roster-v6","flockstep-roster-v7"],"description":"Version 1: of a release that reads version 1 of the ledger's records alone. Version 2: of one that speaks otherwise while the lock is proved. Version 3: of one that reads version 4 of transactions at most. Version 4: of one that reads every register and proves the lock client by client. Version 5: of one that reads version 3 of frames at most. Version 6: of one that knows no selections."},"run":{"type":"string","pattern":"^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$"},"incarnation":{"type":"string","pattern":"^[0-9a-f]{32}$"},"rank":{"anyOf":[{"type":"null"},{"type":"integer","minimum":0,"maximum":65535}]},"size":{"type":"integer","minimum":1,"maximum":65536},"epoch":{"type":"string","pattern":"^([0-9a-f]{64})?$","description":"Epoch asked for, or empty."},"configuration":{"type":"string","pattern":"^[0-9a-f]{64}$"},"clusterKey":{"type":"string","pattern":"^([0-9a-f]{64})?$","description":"Tells two cluster keys apart and nothing else of them; empty without one."},"capacity":{"type":"integer","minimum":4096,"maximum":16777216,"description":"Bytes of one register line."},"host":{"type":"string","pattern":"^[^\\u0000]{0,512}$"},"pid":{"type":"integer","minimum":0,"maximum":9007199254740991},"wants":{"type":"string","enum":["found","join"],"description":"Be one of a view of `size` masters, or be taken into the view that lives here."},"timing":{"type":"string","pattern":"^[0-9a-f]{64}$","description":"Digest of the timing of renewals: who joins must have that of the others."},"lock":{"type":"string","enum":["auto","flock","fcntl","names"],"description":"Kind of lock that the master asks for; absent: flock."},"digest":{"type":"string","pattern":"^[0-9a-f]{64}$"}}};
 const func0 = Object.prototype.hasOwnProperty;
 const pattern4 = new RegExp("^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$", "u");
 const pattern5 = new RegExp("^[0-9a-f]{32}$", "u");
@@ -48,7 +52,7 @@ const pattern7 = new RegExp("^[0-9a-f]{64}$", "u");
 const pattern9 = new RegExp("^[^\\u0000]{0,512}$", "u");
 
 function validate20(data, {instancePath="", parentData, parentDataProperty, rootData=data, dynamicAnchors={}}={}){
-/*# sourceURL="flockstep-roster-v6" */;
+/*# sourceURL="flockstep-roster-v7" */;
 let vErrors = null;
 let errors = 0;
 const evaluated0 = validate20.evaluated;
@@ -82,7 +86,7 @@ if(typeof data0 !== "string"){
 validate20.errors = [{instancePath:instancePath+"/schema",schemaPath:"#/properties/schema/type",keyword:"type",params:{type: "string"},message:"must be string"}];
 return false;
 }
-if(!((((((data0 === "flockstep-roster-v1") || (data0 === "flockstep-roster-v2")) || (data0 === "flockstep-roster-v3")) || (data0 === "flockstep-roster-v4")) || (data0 === "flockstep-roster-v5")) || (data0 === "flockstep-roster-v6"))){
+if(!(((((((data0 === "flockstep-roster-v1") || (data0 === "flockstep-roster-v2")) || (data0 === "flockstep-roster-v3")) || (data0 === "flockstep-roster-v4")) || (data0 === "flockstep-roster-v5")) || (data0 === "flockstep-roster-v6")) || (data0 === "flockstep-roster-v7"))){
 validate20.errors = [{instancePath:instancePath+"/schema",schemaPath:"#/properties/schema/enum",keyword:"enum",params:{allowedValues: schema31.properties.schema.enum},message:"must be equal to one of the allowed values"}];
 return false;
 }
@@ -423,12 +427,29 @@ else {
 var valid0 = true;
 }
 if(valid0){
-if(data.digest !== undefined && func0.call(data, "digest")){
-let data13 = data.digest;
+if(data.lock !== undefined && func0.call(data, "lock")){
+let data13 = data.lock;
 const _errs32 = errors;
-if(errors === _errs32){
-if(typeof data13 === "string"){
-if(!pattern7.test(data13)){
+if(typeof data13 !== "string"){
+validate20.errors = [{instancePath:instancePath+"/lock",schemaPath:"#/properties/lock/type",keyword:"type",params:{type: "string"},message:"must be string"}];
+return false;
+}
+if(!((((data13 === "auto") || (data13 === "flock")) || (data13 === "fcntl")) || (data13 === "names"))){
+validate20.errors = [{instancePath:instancePath+"/lock",schemaPath:"#/properties/lock/enum",keyword:"enum",params:{allowedValues: schema31.properties.lock.enum},message:"must be equal to one of the allowed values"}];
+return false;
+}
+var valid0 = _errs32 === errors;
+}
+else {
+var valid0 = true;
+}
+if(valid0){
+if(data.digest !== undefined && func0.call(data, "digest")){
+let data14 = data.digest;
+const _errs34 = errors;
+if(errors === _errs34){
+if(typeof data14 === "string"){
+if(!pattern7.test(data14)){
 validate20.errors = [{instancePath:instancePath+"/digest",schemaPath:"#/properties/digest/pattern",keyword:"pattern",params:{pattern: "^[0-9a-f]{64}$"},message:"must match pattern \""+"^[0-9a-f]{64}$"+"\""}];
 return false;
 }
@@ -438,10 +459,11 @@ validate20.errors = [{instancePath:instancePath+"/digest",schemaPath:"#/properti
 return false;
 }
 }
-var valid0 = _errs32 === errors;
+var valid0 = _errs34 === errors;
 }
 else {
 var valid0 = true;
+}
 }
 }
 }

@@ -5,7 +5,10 @@
  * One command on the items of a job; another command, or running items again, begins the next round. Create-once: epochs/<epoch>/rounds/<round>.json.
  */
 export interface Round {
-schema: "flockstep-round-v1"
+/**
+ * Version 1 lacks programs.
+ */
+schema: ("flockstep-round-v1" | "flockstep-round-v2")
 epoch: string
 round: number
 /**
@@ -17,6 +20,18 @@ command: string
  */
 sha256: string
 /**
+ * Scripts and binaries that the command names.
+ * 
+ * @maxItems 256
+ */
+programs?: {
+/**
+ * As the command spells it.
+ */
+name: string
+sha256: string
+}[]
+/**
  * Which finished items are run again in it.
  */
 rerun: (null | ("all" | "changed"))
@@ -24,14 +39,14 @@ incarnation: string
 digest: string
 }
 
-const schema31 = {"$schema":"https://json-schema.org/draft/2020-12/schema","$id":"flockstep-round-v1","title":"Round","description":"One command on the items of a job; another command, or running items again, begins the next round. Create-once: epochs/<epoch>/rounds/<round>.json.","type":"object","additionalProperties":false,"required":["schema","epoch","round","command","sha256","rerun","incarnation","digest"],"properties":{"schema":{"const":"flockstep-round-v1","type":"string"},"epoch":{"type":"string","pattern":"^[0-9a-f]{64}$"},"round":{"type":"integer","minimum":1,"maximum":4294967295},"command":{"type":"string","pattern":"^[^\\u0000]{1,4096}$","description":"For people; a long one is shortened."},"sha256":{"type":"string","pattern":"^[0-9a-f]{64}$","description":"Of the whole command, as JSON."},"rerun":{"anyOf":[{"type":"null"},{"type":"string","enum":["all","changed"]}],"description":"Which finished items are run again in it."},"incarnation":{"type":"string","pattern":"^[0-9a-f]{32}$"},"digest":{"type":"string","pattern":"^[0-9a-f]{64}$"}}};
+const schema31 = {"$schema":"https://json-schema.org/draft/2020-12/schema","$id":"flockstep-round-v2","title":"Round","description":"One command on the items of a job; another command, or running items again, begins the next round. Create-once: epochs/<epoch>/rounds/<round>.json.","type":"object","additionalProperties":false,"required":["schema","epoch","round","command","sha256","rerun","incarnation","digest"],"properties":{"schema":{"type":"string","enum":["flockstep-round-v1","flockstep-round-v2"],"description":"Version 1 lacks programs."},"epoch":{"type":"string","pattern":"^[0-9a-f]{64}$"},"round":{"type":"integer","minimum":1,"maximum":4294967295},"command":{"type":"string","pattern":"^[^\\u0000]{1,4096}$","description":"For people; a long one is shortened."},"sha256":{"type":"string","pattern":"^[0-9a-f]{64}$","description":"Of the whole command, as JSON."},"programs":{"type":"array","maxItems":256,"description":"Scripts and binaries that the command names.","items":{"type":"object","additionalProperties":false,"required":["name","sha256"],"properties":{"name":{"type":"string","pattern":"^[^\\u0000]{1,4096}$","description":"As the command spells it."},"sha256":{"type":"string","pattern":"^[0-9a-f]{64}$"}}}},"rerun":{"anyOf":[{"type":"null"},{"type":"string","enum":["all","changed"]}],"description":"Which finished items are run again in it."},"incarnation":{"type":"string","pattern":"^[0-9a-f]{32}$"},"digest":{"type":"string","pattern":"^[0-9a-f]{64}$"}}};
 const func0 = Object.prototype.hasOwnProperty;
 const pattern4 = new RegExp("^[0-9a-f]{64}$", "u");
 const pattern5 = new RegExp("^[^\\u0000]{1,4096}$", "u");
-const pattern7 = new RegExp("^[0-9a-f]{32}$", "u");
+const pattern9 = new RegExp("^[0-9a-f]{32}$", "u");
 
 function validate20(data, {instancePath="", parentData, parentDataProperty, rootData=data, dynamicAnchors={}}={}){
-/*# sourceURL="flockstep-round-v1" */;
+/*# sourceURL="flockstep-round-v2" */;
 let vErrors = null;
 let errors = 0;
 const evaluated0 = validate20.evaluated;
@@ -51,7 +66,7 @@ return false;
 else {
 const _errs1 = errors;
 for(const key0 of Object.keys(data)){
-if(!((((((((key0 === "schema") || (key0 === "epoch")) || (key0 === "round")) || (key0 === "command")) || (key0 === "sha256")) || (key0 === "rerun")) || (key0 === "incarnation")) || (key0 === "digest"))){
+if(!(func0.call(schema31.properties, key0))){
 validate20.errors = [{instancePath,schemaPath:"#/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key0},message:"must NOT have additional properties"}];
 return false;
 break;
@@ -65,8 +80,8 @@ if(typeof data0 !== "string"){
 validate20.errors = [{instancePath:instancePath+"/schema",schemaPath:"#/properties/schema/type",keyword:"type",params:{type: "string"},message:"must be string"}];
 return false;
 }
-if("flockstep-round-v1" !== data0){
-validate20.errors = [{instancePath:instancePath+"/schema",schemaPath:"#/properties/schema/const",keyword:"const",params:{allowedValue: "flockstep-round-v1"},message:"must be equal to constant"}];
+if(!((data0 === "flockstep-round-v1") || (data0 === "flockstep-round-v2"))){
+validate20.errors = [{instancePath:instancePath+"/schema",schemaPath:"#/properties/schema/enum",keyword:"enum",params:{allowedValues: schema31.properties.schema.enum},message:"must be equal to one of the allowed values"}];
 return false;
 }
 var valid0 = _errs2 === errors;
@@ -165,13 +180,113 @@ else {
 var valid0 = true;
 }
 if(valid0){
-if(data.rerun !== undefined && func0.call(data, "rerun")){
-let data5 = data.rerun;
+if(data.programs !== undefined && func0.call(data, "programs")){
+let data5 = data.programs;
 const _errs12 = errors;
-const _errs13 = errors;
-let valid1 = false;
+if(errors === _errs12){
+if(Array.isArray(data5)){
+if(data5.length > 256){
+validate20.errors = [{instancePath:instancePath+"/programs",schemaPath:"#/properties/programs/maxItems",keyword:"maxItems",params:{limit: 256},message:"must NOT have more than 256 items"}];
+return false;
+}
+else {
+var valid1 = true;
+const len0 = data5.length;
+for(let i0=0; i0<len0; i0++){
+let data6 = data5[i0];
 const _errs14 = errors;
-if(data5 !== null){
+if(errors === _errs14){
+if(data6 && typeof data6 == "object" && !Array.isArray(data6)){
+let missing1;
+if((((data6.name === undefined) || (!(func0.call(data6, "name")))) && (missing1 = "name")) || (((data6.sha256 === undefined) || (!(func0.call(data6, "sha256")))) && (missing1 = "sha256"))){
+validate20.errors = [{instancePath:instancePath+"/programs/" + i0,schemaPath:"#/properties/programs/items/required",keyword:"required",params:{missingProperty: missing1},message:"must have required property '"+missing1+"'"}];
+return false;
+}
+else {
+const _errs16 = errors;
+for(const key1 of Object.keys(data6)){
+if(!((key1 === "name") || (key1 === "sha256"))){
+validate20.errors = [{instancePath:instancePath+"/programs/" + i0,schemaPath:"#/properties/programs/items/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key1},message:"must NOT have additional properties"}];
+return false;
+break;
+}
+}
+if(_errs16 === errors){
+if(data6.name !== undefined && func0.call(data6, "name")){
+let data7 = data6.name;
+const _errs17 = errors;
+if(errors === _errs17){
+if(typeof data7 === "string"){
+if(!pattern5.test(data7)){
+validate20.errors = [{instancePath:instancePath+"/programs/" + i0+"/name",schemaPath:"#/properties/programs/items/properties/name/pattern",keyword:"pattern",params:{pattern: "^[^\\u0000]{1,4096}$"},message:"must match pattern \""+"^[^\\u0000]{1,4096}$"+"\""}];
+return false;
+}
+}
+else {
+validate20.errors = [{instancePath:instancePath+"/programs/" + i0+"/name",schemaPath:"#/properties/programs/items/properties/name/type",keyword:"type",params:{type: "string"},message:"must be string"}];
+return false;
+}
+}
+var valid2 = _errs17 === errors;
+}
+else {
+var valid2 = true;
+}
+if(valid2){
+if(data6.sha256 !== undefined && func0.call(data6, "sha256")){
+let data8 = data6.sha256;
+const _errs19 = errors;
+if(errors === _errs19){
+if(typeof data8 === "string"){
+if(!pattern4.test(data8)){
+validate20.errors = [{instancePath:instancePath+"/programs/" + i0+"/sha256",schemaPath:"#/properties/programs/items/properties/sha256/pattern",keyword:"pattern",params:{pattern: "^[0-9a-f]{64}$"},message:"must match pattern \""+"^[0-9a-f]{64}$"+"\""}];
+return false;
+}
+}
+else {
+validate20.errors = [{instancePath:instancePath+"/programs/" + i0+"/sha256",schemaPath:"#/properties/programs/items/properties/sha256/type",keyword:"type",params:{type: "string"},message:"must be string"}];
+return false;
+}
+}
+var valid2 = _errs19 === errors;
+}
+else {
+var valid2 = true;
+}
+}
+}
+}
+}
+else {
+validate20.errors = [{instancePath:instancePath+"/programs/" + i0,schemaPath:"#/properties/programs/items/type",keyword:"type",params:{type: "object"},message:"must be object"}];
+return false;
+}
+}
+var valid1 = _errs14 === errors;
+if(!valid1){
+break;
+}
+}
+}
+}
+else {
+validate20.errors = [{instancePath:instancePath+"/programs",schemaPath:"#/properties/programs/type",keyword:"type",params:{type: "array"},message:"must be array"}];
+return false;
+}
+}
+var valid0 = _errs12 === errors;
+}
+else {
+var valid0 = true;
+}
+if(valid0){
+if(data.rerun !== undefined && func0.call(data, "rerun")){
+let data9 = data.rerun;
+const _errs21 = errors;
+const _errs22 = errors;
+let valid3 = false;
+const _errs23 = errors;
+if(data9 !== null){
 const err0 = {instancePath:instancePath+"/rerun",schemaPath:"#/properties/rerun/anyOf/0/type",keyword:"type",params:{type: "null"},message:"must be null"};
 if(vErrors === null){
 vErrors = [err0];
@@ -181,10 +296,10 @@ vErrors.push(err0);
 }
 errors++;
 }
-var _valid0 = _errs14 === errors;
-valid1 = valid1 || _valid0;
-const _errs16 = errors;
-if(typeof data5 !== "string"){
+var _valid0 = _errs23 === errors;
+valid3 = valid3 || _valid0;
+const _errs25 = errors;
+if(typeof data9 !== "string"){
 const err1 = {instancePath:instancePath+"/rerun",schemaPath:"#/properties/rerun/anyOf/1/type",keyword:"type",params:{type: "string"},message:"must be string"};
 if(vErrors === null){
 vErrors = [err1];
@@ -194,7 +309,7 @@ vErrors.push(err1);
 }
 errors++;
 }
-if(!((data5 === "all") || (data5 === "changed"))){
+if(!((data9 === "all") || (data9 === "changed"))){
 const err2 = {instancePath:instancePath+"/rerun",schemaPath:"#/properties/rerun/anyOf/1/enum",keyword:"enum",params:{allowedValues: schema31.properties.rerun.anyOf[1].enum},message:"must be equal to one of the allowed values"};
 if(vErrors === null){
 vErrors = [err2];
@@ -204,9 +319,9 @@ vErrors.push(err2);
 }
 errors++;
 }
-var _valid0 = _errs16 === errors;
-valid1 = valid1 || _valid0;
-if(!valid1){
+var _valid0 = _errs25 === errors;
+valid3 = valid3 || _valid0;
+if(!valid3){
 const err3 = {instancePath:instancePath+"/rerun",schemaPath:"#/properties/rerun/anyOf",keyword:"anyOf",params:{},message:"must match a schema in anyOf"};
 if(vErrors === null){
 vErrors = [err3];
@@ -219,28 +334,28 @@ validate20.errors = vErrors;
 return false;
 }
 else {
-errors = _errs13;
+errors = _errs22;
 if(vErrors !== null){
-if(_errs13){
-vErrors.length = _errs13;
+if(_errs22){
+vErrors.length = _errs22;
 }
 else {
 vErrors = null;
 }
 }
 }
-var valid0 = _errs12 === errors;
+var valid0 = _errs21 === errors;
 }
 else {
 var valid0 = true;
 }
 if(valid0){
 if(data.incarnation !== undefined && func0.call(data, "incarnation")){
-let data6 = data.incarnation;
-const _errs18 = errors;
-if(errors === _errs18){
-if(typeof data6 === "string"){
-if(!pattern7.test(data6)){
+let data10 = data.incarnation;
+const _errs27 = errors;
+if(errors === _errs27){
+if(typeof data10 === "string"){
+if(!pattern9.test(data10)){
 validate20.errors = [{instancePath:instancePath+"/incarnation",schemaPath:"#/properties/incarnation/pattern",keyword:"pattern",params:{pattern: "^[0-9a-f]{32}$"},message:"must match pattern \""+"^[0-9a-f]{32}$"+"\""}];
 return false;
 }
@@ -250,18 +365,18 @@ validate20.errors = [{instancePath:instancePath+"/incarnation",schemaPath:"#/pro
 return false;
 }
 }
-var valid0 = _errs18 === errors;
+var valid0 = _errs27 === errors;
 }
 else {
 var valid0 = true;
 }
 if(valid0){
 if(data.digest !== undefined && func0.call(data, "digest")){
-let data7 = data.digest;
-const _errs20 = errors;
-if(errors === _errs20){
-if(typeof data7 === "string"){
-if(!pattern4.test(data7)){
+let data11 = data.digest;
+const _errs29 = errors;
+if(errors === _errs29){
+if(typeof data11 === "string"){
+if(!pattern4.test(data11)){
 validate20.errors = [{instancePath:instancePath+"/digest",schemaPath:"#/properties/digest/pattern",keyword:"pattern",params:{pattern: "^[0-9a-f]{64}$"},message:"must match pattern \""+"^[0-9a-f]{64}$"+"\""}];
 return false;
 }
@@ -271,10 +386,11 @@ validate20.errors = [{instancePath:instancePath+"/digest",schemaPath:"#/properti
 return false;
 }
 }
-var valid0 = _errs20 === errors;
+var valid0 = _errs29 === errors;
 }
 else {
 var valid0 = true;
+}
 }
 }
 }

@@ -54,9 +54,61 @@ losses?: number
  * @maxItems 4096
  */
 unseenBy?: string[]
+/**
+ * Which file the input is, however its path was spelled: the origin of an input root and the path below it.
+ */
+origin?: string
+/**
+ * The job is of an older format: the name identifies the item, and the origin only locates its file.
+ */
+byName?: true
+/**
+ * Position in the list of the run that named the item last.
+ */
+position?: number
+/**
+ * Modification time of the file, in Unix nanoseconds. Absent when the file was too new for its time to be trusted.
+ */
+modifiedNs?: string
+/**
+ * The content digest is made from the size and the modification time, not from the bytes.
+ */
+unhashed?: true
+/**
+ * What the content did to the program that measures coverage.
+ */
+finding?: {
+kind: ("crash" | "hang")
+signal?: string
+}
+/**
+ * Items of a lower rank should start first.
+ */
+rank?: number
+/**
+ * Resources of this item, in place of those that the options give to every item.
+ */
+needs?: {
+cpus?: number
+memoryBytes?: number
+gpus?: number
+timeoutMs?: number
+}
+/**
+ * The last selection that named the item.
+ */
+selection?: number
+/**
+ * Its watched file has a newer content.
+ */
+superseded?: true
+/**
+ * It failed because it was cancelled.
+ */
+cancelled?: true
 }
 
-const schema31 = {"$schema":"https://json-schema.org/draft/2020-12/schema","$id":"flockstep-snapshot-item-v4","title":"SnapshotItem","description":"A line of a snapshot: one item that is open or has failed, in full.","type":"object","additionalProperties":false,"required":["item","phase","name","bytes","parent","adopted","grants","attempts","owner","record","reason"],"properties":{"item":{"type":"string","pattern":"^[0-9a-f]{64}$","description":"Key of the item."},"phase":{"type":"string","enum":["pending","leased","committing","failed","withdrawn"]},"name":{"anyOf":[{"type":"null"},{"type":"string","pattern":"^[^\\u0000]{1,4096}$"}]},"bytes":{"type":"integer","minimum":0,"maximum":9007199254740991},"parent":{"anyOf":[{"type":"null"},{"type":"string","pattern":"^[0-9a-f]{64}$"}]},"adopted":{"type":"boolean"},"grants":{"type":"integer","minimum":0,"maximum":9007199254740991},"attempts":{"type":"integer","minimum":0,"maximum":9007199254740991},"owner":{"type":"string","pattern":"^([0-9a-f]{32})?$"},"record":{"type":"string","pattern":"^([0-9a-f]{64})?$"},"sealed":{"type":"string","pattern":"^\\{[^\\n\\u0000]+\\}$","description":"While committing: the sealed result itself, without its newline."},"reason":{"type":"string","pattern":"^[^\\u0000]{0,512}$"},"content":{"type":"string","pattern":"^[0-9a-f]{64}$","description":"SHA-256 of the content, where the key is another."},"stored":{"type":"boolean","description":"The content was copied to epochs/<epoch>/inputs."},"parameters":{"type":"array","maxItems":256,"description":"Values that the item was made of, instead of a file.","items":{"type":"object","additionalProperties":false,"required":["name","value"],"properties":{"name":{"type":"string","pattern":"^[^\\u0000]{1,256}$"},"value":{"type":"string","pattern":"^[^\\u0000]{0,4096}$"}}}},"round":{"type":"integer","minimum":1,"maximum":4294967295,"description":"Round of the job in which it is run: epochs/<epoch>/rounds/<round>.json."},"losses":{"type":"integer","minimum":1,"maximum":9007199254740991,"description":"How often it was lost with its master; from the second time on it runs alone."},"unseenBy":{"type":"array","maxItems":4096,"description":"Masters that did not find its input.","items":{"type":"string","pattern":"^[0-9a-f]{32}$"}}}};
+const schema31 = {"$schema":"https://json-schema.org/draft/2020-12/schema","$id":"flockstep-snapshot-item-v5","title":"SnapshotItem","description":"A line of a snapshot: one item that is open or has failed, in full.","type":"object","additionalProperties":false,"required":["item","phase","name","bytes","parent","adopted","grants","attempts","owner","record","reason"],"properties":{"item":{"type":"string","pattern":"^[0-9a-f]{64}$","description":"Key of the item."},"phase":{"type":"string","enum":["pending","leased","committing","failed","withdrawn"]},"name":{"anyOf":[{"type":"null"},{"type":"string","pattern":"^[^\\u0000]{1,4096}$"}]},"bytes":{"type":"integer","minimum":0,"maximum":9007199254740991},"parent":{"anyOf":[{"type":"null"},{"type":"string","pattern":"^[0-9a-f]{64}$"}]},"adopted":{"type":"boolean"},"grants":{"type":"integer","minimum":0,"maximum":9007199254740991},"attempts":{"type":"integer","minimum":0,"maximum":9007199254740991},"owner":{"type":"string","pattern":"^([0-9a-f]{32})?$"},"record":{"type":"string","pattern":"^([0-9a-f]{64})?$"},"sealed":{"type":"string","pattern":"^\\{[^\\n\\u0000]+\\}$","description":"While committing: the sealed result itself, without its newline."},"reason":{"type":"string","pattern":"^[^\\u0000]{0,512}$"},"content":{"type":"string","pattern":"^[0-9a-f]{64}$","description":"SHA-256 of the content, where the key is another."},"stored":{"type":"boolean","description":"The content was copied to epochs/<epoch>/inputs."},"parameters":{"type":"array","maxItems":256,"description":"Values that the item was made of, instead of a file.","items":{"type":"object","additionalProperties":false,"required":["name","value"],"properties":{"name":{"type":"string","pattern":"^[^\\u0000]{1,256}$"},"value":{"type":"string","pattern":"^[^\\u0000]{0,4096}$"}}}},"round":{"type":"integer","minimum":1,"maximum":4294967295,"description":"Round of the job in which it is run: epochs/<epoch>/rounds/<round>.json."},"losses":{"type":"integer","minimum":1,"maximum":9007199254740991,"description":"How often it was lost with its master; from the second time on it runs alone."},"unseenBy":{"type":"array","maxItems":4096,"description":"Masters that did not find its input.","items":{"type":"string","pattern":"^[0-9a-f]{32}$"}},"origin":{"type":"string","pattern":"^[^\\u0000]{1,16384}$","description":"Which file the input is, however its path was spelled: the origin of an input root and the path below it."},"byName":{"type":"boolean","const":true,"description":"The job is of an older format: the name identifies the item, and the origin only locates its file."},"position":{"type":"integer","minimum":1,"maximum":9007199254740991,"description":"Position in the list of the run that named the item last."},"modifiedNs":{"type":"string","pattern":"^-?[0-9]{1,20}$","description":"Modification time of the file, in Unix nanoseconds. Absent when the file was too new for its time to be trusted."},"unhashed":{"type":"boolean","const":true,"description":"The content digest is made from the size and the modification time, not from the bytes."},"finding":{"description":"What the content did to the program that measures coverage.","type":"object","additionalProperties":false,"required":["kind"],"properties":{"kind":{"type":"string","enum":["crash","hang"]},"signal":{"type":"string","pattern":"^SIG[A-Z0-9+-]{1,16}$"}}},"rank":{"type":"integer","minimum":0,"maximum":255,"description":"Items of a lower rank should start first."},"needs":{"description":"Resources of this item, in place of those that the options give to every item.","type":"object","additionalProperties":false,"required":[],"properties":{"cpus":{"type":"number","exclusiveMinimum":0},"memoryBytes":{"type":"integer","minimum":1,"maximum":9007199254740991},"gpus":{"type":"integer","minimum":0,"maximum":65535},"timeoutMs":{"type":"integer","minimum":0,"maximum":9007199254740991}}},"selection":{"type":"integer","minimum":1,"maximum":2147483647,"description":"The last selection that named the item."},"superseded":{"type":"boolean","const":true,"description":"Its watched file has a newer content."},"cancelled":{"type":"boolean","const":true,"description":"It failed because it was cancelled."}}};
 const func0 = Object.prototype.hasOwnProperty;
 const pattern4 = new RegExp("^[0-9a-f]{64}$", "u");
 const pattern5 = new RegExp("^[^\\u0000]{1,4096}$", "u");
@@ -67,9 +119,12 @@ const pattern10 = new RegExp("^[^\\u0000]{0,512}$", "u");
 const pattern12 = new RegExp("^[^\\u0000]{1,256}$", "u");
 const pattern13 = new RegExp("^[^\\u0000]{0,4096}$", "u");
 const pattern14 = new RegExp("^[0-9a-f]{32}$", "u");
+const pattern15 = new RegExp("^[^\\u0000]{1,16384}$", "u");
+const pattern16 = new RegExp("^-?[0-9]{1,20}$", "u");
+const pattern17 = new RegExp("^SIG[A-Z0-9+-]{1,16}$", "u");
 
 function validate20(data, {instancePath="", parentData, parentDataProperty, rootData=data, dynamicAnchors={}}={}){
-/*# sourceURL="flockstep-snapshot-item-v4" */;
+/*# sourceURL="flockstep-snapshot-item-v5" */;
 let vErrors = null;
 let errors = 0;
 const evaluated0 = validate20.evaluated;
@@ -689,6 +744,411 @@ var valid0 = _errs51 === errors;
 }
 else {
 var valid0 = true;
+}
+if(valid0){
+if(data.origin !== undefined && func0.call(data, "origin")){
+let data22 = data.origin;
+const _errs55 = errors;
+if(errors === _errs55){
+if(typeof data22 === "string"){
+if(!pattern15.test(data22)){
+validate20.errors = [{instancePath:instancePath+"/origin",schemaPath:"#/properties/origin/pattern",keyword:"pattern",params:{pattern: "^[^\\u0000]{1,16384}$"},message:"must match pattern \""+"^[^\\u0000]{1,16384}$"+"\""}];
+return false;
+}
+}
+else {
+validate20.errors = [{instancePath:instancePath+"/origin",schemaPath:"#/properties/origin/type",keyword:"type",params:{type: "string"},message:"must be string"}];
+return false;
+}
+}
+var valid0 = _errs55 === errors;
+}
+else {
+var valid0 = true;
+}
+if(valid0){
+if(data.byName !== undefined && func0.call(data, "byName")){
+let data23 = data.byName;
+const _errs57 = errors;
+if(typeof data23 !== "boolean"){
+validate20.errors = [{instancePath:instancePath+"/byName",schemaPath:"#/properties/byName/type",keyword:"type",params:{type: "boolean"},message:"must be boolean"}];
+return false;
+}
+if(true !== data23){
+validate20.errors = [{instancePath:instancePath+"/byName",schemaPath:"#/properties/byName/const",keyword:"const",params:{allowedValue: true},message:"must be equal to constant"}];
+return false;
+}
+var valid0 = _errs57 === errors;
+}
+else {
+var valid0 = true;
+}
+if(valid0){
+if(data.position !== undefined && func0.call(data, "position")){
+let data24 = data.position;
+const _errs59 = errors;
+if(!(((typeof data24 == "number") && (!(data24 % 1) && !isNaN(data24))) && (isFinite(data24)))){
+validate20.errors = [{instancePath:instancePath+"/position",schemaPath:"#/properties/position/type",keyword:"type",params:{type: "integer"},message:"must be integer"}];
+return false;
+}
+if(errors === _errs59){
+if((typeof data24 == "number") && (isFinite(data24))){
+if(data24 > 9007199254740991 || isNaN(data24)){
+validate20.errors = [{instancePath:instancePath+"/position",schemaPath:"#/properties/position/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"}];
+return false;
+}
+else {
+if(data24 < 1 || isNaN(data24)){
+validate20.errors = [{instancePath:instancePath+"/position",schemaPath:"#/properties/position/minimum",keyword:"minimum",params:{comparison: ">=", limit: 1},message:"must be >= 1"}];
+return false;
+}
+}
+}
+}
+var valid0 = _errs59 === errors;
+}
+else {
+var valid0 = true;
+}
+if(valid0){
+if(data.modifiedNs !== undefined && func0.call(data, "modifiedNs")){
+let data25 = data.modifiedNs;
+const _errs61 = errors;
+if(errors === _errs61){
+if(typeof data25 === "string"){
+if(!pattern16.test(data25)){
+validate20.errors = [{instancePath:instancePath+"/modifiedNs",schemaPath:"#/properties/modifiedNs/pattern",keyword:"pattern",params:{pattern: "^-?[0-9]{1,20}$"},message:"must match pattern \""+"^-?[0-9]{1,20}$"+"\""}];
+return false;
+}
+}
+else {
+validate20.errors = [{instancePath:instancePath+"/modifiedNs",schemaPath:"#/properties/modifiedNs/type",keyword:"type",params:{type: "string"},message:"must be string"}];
+return false;
+}
+}
+var valid0 = _errs61 === errors;
+}
+else {
+var valid0 = true;
+}
+if(valid0){
+if(data.unhashed !== undefined && func0.call(data, "unhashed")){
+let data26 = data.unhashed;
+const _errs63 = errors;
+if(typeof data26 !== "boolean"){
+validate20.errors = [{instancePath:instancePath+"/unhashed",schemaPath:"#/properties/unhashed/type",keyword:"type",params:{type: "boolean"},message:"must be boolean"}];
+return false;
+}
+if(true !== data26){
+validate20.errors = [{instancePath:instancePath+"/unhashed",schemaPath:"#/properties/unhashed/const",keyword:"const",params:{allowedValue: true},message:"must be equal to constant"}];
+return false;
+}
+var valid0 = _errs63 === errors;
+}
+else {
+var valid0 = true;
+}
+if(valid0){
+if(data.finding !== undefined && func0.call(data, "finding")){
+let data27 = data.finding;
+const _errs65 = errors;
+if(errors === _errs65){
+if(data27 && typeof data27 == "object" && !Array.isArray(data27)){
+let missing2;
+if(((data27.kind === undefined) || (!(func0.call(data27, "kind")))) && (missing2 = "kind")){
+validate20.errors = [{instancePath:instancePath+"/finding",schemaPath:"#/properties/finding/required",keyword:"required",params:{missingProperty: missing2},message:"must have required property '"+missing2+"'"}];
+return false;
+}
+else {
+const _errs67 = errors;
+for(const key2 of Object.keys(data27)){
+if(!((key2 === "kind") || (key2 === "signal"))){
+validate20.errors = [{instancePath:instancePath+"/finding",schemaPath:"#/properties/finding/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key2},message:"must NOT have additional properties"}];
+return false;
+break;
+}
+}
+if(_errs67 === errors){
+if(data27.kind !== undefined && func0.call(data27, "kind")){
+let data28 = data27.kind;
+const _errs68 = errors;
+if(typeof data28 !== "string"){
+validate20.errors = [{instancePath:instancePath+"/finding/kind",schemaPath:"#/properties/finding/properties/kind/type",keyword:"type",params:{type: "string"},message:"must be string"}];
+return false;
+}
+if(!((data28 === "crash") || (data28 === "hang"))){
+validate20.errors = [{instancePath:instancePath+"/finding/kind",schemaPath:"#/properties/finding/properties/kind/enum",keyword:"enum",params:{allowedValues: schema31.properties.finding.properties.kind.enum},message:"must be equal to one of the allowed values"}];
+return false;
+}
+var valid6 = _errs68 === errors;
+}
+else {
+var valid6 = true;
+}
+if(valid6){
+if(data27.signal !== undefined && func0.call(data27, "signal")){
+let data29 = data27.signal;
+const _errs70 = errors;
+if(errors === _errs70){
+if(typeof data29 === "string"){
+if(!pattern17.test(data29)){
+validate20.errors = [{instancePath:instancePath+"/finding/signal",schemaPath:"#/properties/finding/properties/signal/pattern",keyword:"pattern",params:{pattern: "^SIG[A-Z0-9+-]{1,16}$"},message:"must match pattern \""+"^SIG[A-Z0-9+-]{1,16}$"+"\""}];
+return false;
+}
+}
+else {
+validate20.errors = [{instancePath:instancePath+"/finding/signal",schemaPath:"#/properties/finding/properties/signal/type",keyword:"type",params:{type: "string"},message:"must be string"}];
+return false;
+}
+}
+var valid6 = _errs70 === errors;
+}
+else {
+var valid6 = true;
+}
+}
+}
+}
+}
+else {
+validate20.errors = [{instancePath:instancePath+"/finding",schemaPath:"#/properties/finding/type",keyword:"type",params:{type: "object"},message:"must be object"}];
+return false;
+}
+}
+var valid0 = _errs65 === errors;
+}
+else {
+var valid0 = true;
+}
+if(valid0){
+if(data.rank !== undefined && func0.call(data, "rank")){
+let data30 = data.rank;
+const _errs72 = errors;
+if(!(((typeof data30 == "number") && (!(data30 % 1) && !isNaN(data30))) && (isFinite(data30)))){
+validate20.errors = [{instancePath:instancePath+"/rank",schemaPath:"#/properties/rank/type",keyword:"type",params:{type: "integer"},message:"must be integer"}];
+return false;
+}
+if(errors === _errs72){
+if((typeof data30 == "number") && (isFinite(data30))){
+if(data30 > 255 || isNaN(data30)){
+validate20.errors = [{instancePath:instancePath+"/rank",schemaPath:"#/properties/rank/maximum",keyword:"maximum",params:{comparison: "<=", limit: 255},message:"must be <= 255"}];
+return false;
+}
+else {
+if(data30 < 0 || isNaN(data30)){
+validate20.errors = [{instancePath:instancePath+"/rank",schemaPath:"#/properties/rank/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"}];
+return false;
+}
+}
+}
+}
+var valid0 = _errs72 === errors;
+}
+else {
+var valid0 = true;
+}
+if(valid0){
+if(data.needs !== undefined && func0.call(data, "needs")){
+let data31 = data.needs;
+const _errs74 = errors;
+if(errors === _errs74){
+if(data31 && typeof data31 == "object" && !Array.isArray(data31)){
+const _errs76 = errors;
+for(const key3 of Object.keys(data31)){
+if(!((((key3 === "cpus") || (key3 === "memoryBytes")) || (key3 === "gpus")) || (key3 === "timeoutMs"))){
+validate20.errors = [{instancePath:instancePath+"/needs",schemaPath:"#/properties/needs/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key3},message:"must NOT have additional properties"}];
+return false;
+break;
+}
+}
+if(_errs76 === errors){
+if(data31.cpus !== undefined && func0.call(data31, "cpus")){
+let data32 = data31.cpus;
+const _errs77 = errors;
+if(errors === _errs77){
+if((typeof data32 == "number") && (isFinite(data32))){
+if(data32 <= 0 || isNaN(data32)){
+validate20.errors = [{instancePath:instancePath+"/needs/cpus",schemaPath:"#/properties/needs/properties/cpus/exclusiveMinimum",keyword:"exclusiveMinimum",params:{comparison: ">", limit: 0},message:"must be > 0"}];
+return false;
+}
+}
+else {
+validate20.errors = [{instancePath:instancePath+"/needs/cpus",schemaPath:"#/properties/needs/properties/cpus/type",keyword:"type",params:{type: "number"},message:"must be number"}];
+return false;
+}
+}
+var valid7 = _errs77 === errors;
+}
+else {
+var valid7 = true;
+}
+if(valid7){
+if(data31.memoryBytes !== undefined && func0.call(data31, "memoryBytes")){
+let data33 = data31.memoryBytes;
+const _errs79 = errors;
+if(!(((typeof data33 == "number") && (!(data33 % 1) && !isNaN(data33))) && (isFinite(data33)))){
+validate20.errors = [{instancePath:instancePath+"/needs/memoryBytes",schemaPath:"#/properties/needs/properties/memoryBytes/type",keyword:"type",params:{type: "integer"},message:"must be integer"}];
+return false;
+}
+if(errors === _errs79){
+if((typeof data33 == "number") && (isFinite(data33))){
+if(data33 > 9007199254740991 || isNaN(data33)){
+validate20.errors = [{instancePath:instancePath+"/needs/memoryBytes",schemaPath:"#/properties/needs/properties/memoryBytes/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"}];
+return false;
+}
+else {
+if(data33 < 1 || isNaN(data33)){
+validate20.errors = [{instancePath:instancePath+"/needs/memoryBytes",schemaPath:"#/properties/needs/properties/memoryBytes/minimum",keyword:"minimum",params:{comparison: ">=", limit: 1},message:"must be >= 1"}];
+return false;
+}
+}
+}
+}
+var valid7 = _errs79 === errors;
+}
+else {
+var valid7 = true;
+}
+if(valid7){
+if(data31.gpus !== undefined && func0.call(data31, "gpus")){
+let data34 = data31.gpus;
+const _errs81 = errors;
+if(!(((typeof data34 == "number") && (!(data34 % 1) && !isNaN(data34))) && (isFinite(data34)))){
+validate20.errors = [{instancePath:instancePath+"/needs/gpus",schemaPath:"#/properties/needs/properties/gpus/type",keyword:"type",params:{type: "integer"},message:"must be integer"}];
+return false;
+}
+if(errors === _errs81){
+if((typeof data34 == "number") && (isFinite(data34))){
+if(data34 > 65535 || isNaN(data34)){
+validate20.errors = [{instancePath:instancePath+"/needs/gpus",schemaPath:"#/properties/needs/properties/gpus/maximum",keyword:"maximum",params:{comparison: "<=", limit: 65535},message:"must be <= 65535"}];
+return false;
+}
+else {
+if(data34 < 0 || isNaN(data34)){
+validate20.errors = [{instancePath:instancePath+"/needs/gpus",schemaPath:"#/properties/needs/properties/gpus/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"}];
+return false;
+}
+}
+}
+}
+var valid7 = _errs81 === errors;
+}
+else {
+var valid7 = true;
+}
+if(valid7){
+if(data31.timeoutMs !== undefined && func0.call(data31, "timeoutMs")){
+let data35 = data31.timeoutMs;
+const _errs83 = errors;
+if(!(((typeof data35 == "number") && (!(data35 % 1) && !isNaN(data35))) && (isFinite(data35)))){
+validate20.errors = [{instancePath:instancePath+"/needs/timeoutMs",schemaPath:"#/properties/needs/properties/timeoutMs/type",keyword:"type",params:{type: "integer"},message:"must be integer"}];
+return false;
+}
+if(errors === _errs83){
+if((typeof data35 == "number") && (isFinite(data35))){
+if(data35 > 9007199254740991 || isNaN(data35)){
+validate20.errors = [{instancePath:instancePath+"/needs/timeoutMs",schemaPath:"#/properties/needs/properties/timeoutMs/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"}];
+return false;
+}
+else {
+if(data35 < 0 || isNaN(data35)){
+validate20.errors = [{instancePath:instancePath+"/needs/timeoutMs",schemaPath:"#/properties/needs/properties/timeoutMs/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"}];
+return false;
+}
+}
+}
+}
+var valid7 = _errs83 === errors;
+}
+else {
+var valid7 = true;
+}
+}
+}
+}
+}
+}
+else {
+validate20.errors = [{instancePath:instancePath+"/needs",schemaPath:"#/properties/needs/type",keyword:"type",params:{type: "object"},message:"must be object"}];
+return false;
+}
+}
+var valid0 = _errs74 === errors;
+}
+else {
+var valid0 = true;
+}
+if(valid0){
+if(data.selection !== undefined && func0.call(data, "selection")){
+let data36 = data.selection;
+const _errs85 = errors;
+if(!(((typeof data36 == "number") && (!(data36 % 1) && !isNaN(data36))) && (isFinite(data36)))){
+validate20.errors = [{instancePath:instancePath+"/selection",schemaPath:"#/properties/selection/type",keyword:"type",params:{type: "integer"},message:"must be integer"}];
+return false;
+}
+if(errors === _errs85){
+if((typeof data36 == "number") && (isFinite(data36))){
+if(data36 > 2147483647 || isNaN(data36)){
+validate20.errors = [{instancePath:instancePath+"/selection",schemaPath:"#/properties/selection/maximum",keyword:"maximum",params:{comparison: "<=", limit: 2147483647},message:"must be <= 2147483647"}];
+return false;
+}
+else {
+if(data36 < 1 || isNaN(data36)){
+validate20.errors = [{instancePath:instancePath+"/selection",schemaPath:"#/properties/selection/minimum",keyword:"minimum",params:{comparison: ">=", limit: 1},message:"must be >= 1"}];
+return false;
+}
+}
+}
+}
+var valid0 = _errs85 === errors;
+}
+else {
+var valid0 = true;
+}
+if(valid0){
+if(data.superseded !== undefined && func0.call(data, "superseded")){
+let data37 = data.superseded;
+const _errs87 = errors;
+if(typeof data37 !== "boolean"){
+validate20.errors = [{instancePath:instancePath+"/superseded",schemaPath:"#/properties/superseded/type",keyword:"type",params:{type: "boolean"},message:"must be boolean"}];
+return false;
+}
+if(true !== data37){
+validate20.errors = [{instancePath:instancePath+"/superseded",schemaPath:"#/properties/superseded/const",keyword:"const",params:{allowedValue: true},message:"must be equal to constant"}];
+return false;
+}
+var valid0 = _errs87 === errors;
+}
+else {
+var valid0 = true;
+}
+if(valid0){
+if(data.cancelled !== undefined && func0.call(data, "cancelled")){
+let data38 = data.cancelled;
+const _errs89 = errors;
+if(typeof data38 !== "boolean"){
+validate20.errors = [{instancePath:instancePath+"/cancelled",schemaPath:"#/properties/cancelled/type",keyword:"type",params:{type: "boolean"},message:"must be boolean"}];
+return false;
+}
+if(true !== data38){
+validate20.errors = [{instancePath:instancePath+"/cancelled",schemaPath:"#/properties/cancelled/const",keyword:"const",params:{allowedValue: true},message:"must be equal to constant"}];
+return false;
+}
+var valid0 = _errs89 === errors;
+}
+else {
+var valid0 = true;
+}
+}
+}
+}
+}
+}
+}
+}
+}
+}
+}
 }
 }
 }

@@ -5,7 +5,10 @@
  * First line of epochs/<epoch>/ledger/<shard>/snapshot-<number>.jsonl: what a shard's transactions 1 .. number say. Lines of kept items follow, then lines of done ones.
  */
 export interface Snapshot {
-schema: ("flockstep-snapshot-v1" | "flockstep-snapshot-v2" | "flockstep-snapshot-v3" | "flockstep-snapshot-v4")
+/**
+ * Version 4 lacks the selection and the features.
+ */
+schema: ("flockstep-snapshot-v1" | "flockstep-snapshot-v2" | "flockstep-snapshot-v3" | "flockstep-snapshot-v4" | "flockstep-snapshot-v5")
 epoch: string
 shard: number
 shards: number
@@ -26,6 +29,24 @@ view: number
  * @maxItems 4096
  */
 members: string[]
+/**
+ * Selection of the shard.
+ */
+selection?: number
+/**
+ * Items among the done and committing ones that are outside the selection.
+ */
+earlier?: number
+/**
+ * Failed items that an earlier run left and that the selection has named again.
+ */
+failedBefore?: number
+/**
+ * Coverage features of all items of the shard.
+ * 
+ * @maxItems 16777216
+ */
+features?: number[]
 /**
  * Master that wrote it, for people.
  */
@@ -49,14 +70,14 @@ sha256: string
 digest: string
 }
 
-const schema31 = {"$schema":"https://json-schema.org/draft/2020-12/schema","$id":"flockstep-snapshot-v4","title":"Snapshot","description":"First line of epochs/<epoch>/ledger/<shard>/snapshot-<number>.jsonl: what a shard's transactions 1 .. number say. Lines of kept items follow, then lines of done ones.","type":"object","additionalProperties":false,"required":["schema","epoch","shard","shards","number","last","segment","view","members","incarnation","kept","done","bytes","sha256","digest"],"properties":{"schema":{"type":"string","enum":["flockstep-snapshot-v1","flockstep-snapshot-v2","flockstep-snapshot-v3","flockstep-snapshot-v4"]},"epoch":{"type":"string","pattern":"^[0-9a-f]{64}$"},"shard":{"type":"integer","minimum":0,"maximum":63},"shards":{"type":"integer","minimum":1,"maximum":64},"number":{"type":"integer","minimum":1,"maximum":9007199254740991,"description":"Of the last transaction covered, which opened `segment`."},"last":{"type":"string","pattern":"^[0-9a-f]{64}$","description":"Its digest."},"segment":{"type":"string","pattern":"^[1-9][0-9]{0,15}-[0-9a-f]{32}$","description":"Directory of the transactions that follow."},"view":{"type":"integer","minimum":1,"maximum":9007199254740991},"members":{"type":"array","maxItems":4096,"items":{"type":"string","pattern":"^[0-9a-f]{32}$"}},"incarnation":{"type":"string","pattern":"^[0-9a-f]{32}$","description":"Master that wrote it, for people."},"kept":{"type":"integer","minimum":0,"maximum":9007199254740991,"description":"Items that are open, have failed or were withdrawn: one line each."},"done":{"type":"integer","minimum":0,"maximum":9007199254740991,"description":"Items that are done, packed."},"bytes":{"type":"integer","minimum":0,"maximum":9007199254740991,"description":"Of everything that follows this line."},"sha256":{"type":"string","pattern":"^[0-9a-f]{64}$","description":"Of the same."},"digest":{"type":"string","pattern":"^[0-9a-f]{64}$"}}};
+const schema31 = {"$schema":"https://json-schema.org/draft/2020-12/schema","$id":"flockstep-snapshot-v5","title":"Snapshot","description":"First line of epochs/<epoch>/ledger/<shard>/snapshot-<number>.jsonl: what a shard's transactions 1 .. number say. Lines of kept items follow, then lines of done ones.","type":"object","additionalProperties":false,"required":["schema","epoch","shard","shards","number","last","segment","view","members","incarnation","kept","done","bytes","sha256","digest"],"properties":{"schema":{"type":"string","enum":["flockstep-snapshot-v1","flockstep-snapshot-v2","flockstep-snapshot-v3","flockstep-snapshot-v4","flockstep-snapshot-v5"],"description":"Version 4 lacks the selection and the features."},"epoch":{"type":"string","pattern":"^[0-9a-f]{64}$"},"shard":{"type":"integer","minimum":0,"maximum":63},"shards":{"type":"integer","minimum":1,"maximum":64},"number":{"type":"integer","minimum":1,"maximum":9007199254740991,"description":"Of the last transaction covered, which opened `segment`."},"last":{"type":"string","pattern":"^[0-9a-f]{64}$","description":"Its digest."},"segment":{"type":"string","pattern":"^[1-9][0-9]{0,15}-[0-9a-f]{32}$","description":"Directory of the transactions that follow."},"view":{"type":"integer","minimum":1,"maximum":9007199254740991},"members":{"type":"array","maxItems":4096,"items":{"type":"string","pattern":"^[0-9a-f]{32}$"}},"selection":{"type":"integer","minimum":1,"maximum":2147483647,"description":"Selection of the shard."},"earlier":{"type":"integer","minimum":1,"maximum":9007199254740991,"description":"Items among the done and committing ones that are outside the selection."},"failedBefore":{"type":"integer","minimum":1,"maximum":9007199254740991,"description":"Failed items that an earlier run left and that the selection has named again."},"features":{"type":"array","maxItems":16777216,"description":"Coverage features of all items of the shard.","items":{"type":"integer","minimum":0,"maximum":9007199254740991}},"incarnation":{"type":"string","pattern":"^[0-9a-f]{32}$","description":"Master that wrote it, for people."},"kept":{"type":"integer","minimum":0,"maximum":9007199254740991,"description":"Items that are open, have failed or were withdrawn: one line each."},"done":{"type":"integer","minimum":0,"maximum":9007199254740991,"description":"Items that are done, packed."},"bytes":{"type":"integer","minimum":0,"maximum":9007199254740991,"description":"Of everything that follows this line."},"sha256":{"type":"string","pattern":"^[0-9a-f]{64}$","description":"Of the same."},"digest":{"type":"string","pattern":"^[0-9a-f]{64}$"}}};
 const func0 = Object.prototype.hasOwnProperty;
 const pattern4 = new RegExp("^[0-9a-f]{64}$", "u");
 const pattern6 = new RegExp("^[1-9][0-9]{0,15}-[0-9a-f]{32}$", "u");
 const pattern7 = new RegExp("^[0-9a-f]{32}$", "u");
 
 function validate20(data, {instancePath="", parentData, parentDataProperty, rootData=data, dynamicAnchors={}}={}){
-/*# sourceURL="flockstep-snapshot-v4" */;
+/*# sourceURL="flockstep-snapshot-v5" */;
 let vErrors = null;
 let errors = 0;
 const evaluated0 = validate20.evaluated;
@@ -90,7 +111,7 @@ if(typeof data0 !== "string"){
 validate20.errors = [{instancePath:instancePath+"/schema",schemaPath:"#/properties/schema/type",keyword:"type",params:{type: "string"},message:"must be string"}];
 return false;
 }
-if(!((((data0 === "flockstep-snapshot-v1") || (data0 === "flockstep-snapshot-v2")) || (data0 === "flockstep-snapshot-v3")) || (data0 === "flockstep-snapshot-v4"))){
+if(!(((((data0 === "flockstep-snapshot-v1") || (data0 === "flockstep-snapshot-v2")) || (data0 === "flockstep-snapshot-v3")) || (data0 === "flockstep-snapshot-v4")) || (data0 === "flockstep-snapshot-v5"))){
 validate20.errors = [{instancePath:instancePath+"/schema",schemaPath:"#/properties/schema/enum",keyword:"enum",params:{allowedValues: schema31.properties.schema.enum},message:"must be equal to one of the allowed values"}];
 return false;
 }
@@ -316,19 +337,25 @@ else {
 var valid0 = true;
 }
 if(valid0){
-if(data.incarnation !== undefined && func0.call(data, "incarnation")){
-let data10 = data.incarnation;
+if(data.selection !== undefined && func0.call(data, "selection")){
+let data10 = data.selection;
 const _errs22 = errors;
-if(errors === _errs22){
-if(typeof data10 === "string"){
-if(!pattern7.test(data10)){
-validate20.errors = [{instancePath:instancePath+"/incarnation",schemaPath:"#/properties/incarnation/pattern",keyword:"pattern",params:{pattern: "^[0-9a-f]{32}$"},message:"must match pattern \""+"^[0-9a-f]{32}$"+"\""}];
+if(!(((typeof data10 == "number") && (!(data10 % 1) && !isNaN(data10))) && (isFinite(data10)))){
+validate20.errors = [{instancePath:instancePath+"/selection",schemaPath:"#/properties/selection/type",keyword:"type",params:{type: "integer"},message:"must be integer"}];
 return false;
 }
+if(errors === _errs22){
+if((typeof data10 == "number") && (isFinite(data10))){
+if(data10 > 2147483647 || isNaN(data10)){
+validate20.errors = [{instancePath:instancePath+"/selection",schemaPath:"#/properties/selection/maximum",keyword:"maximum",params:{comparison: "<=", limit: 2147483647},message:"must be <= 2147483647"}];
+return false;
 }
 else {
-validate20.errors = [{instancePath:instancePath+"/incarnation",schemaPath:"#/properties/incarnation/type",keyword:"type",params:{type: "string"},message:"must be string"}];
+if(data10 < 1 || isNaN(data10)){
+validate20.errors = [{instancePath:instancePath+"/selection",schemaPath:"#/properties/selection/minimum",keyword:"minimum",params:{comparison: ">=", limit: 1},message:"must be >= 1"}];
 return false;
+}
+}
 }
 }
 var valid0 = _errs22 === errors;
@@ -337,22 +364,22 @@ else {
 var valid0 = true;
 }
 if(valid0){
-if(data.kept !== undefined && func0.call(data, "kept")){
-let data11 = data.kept;
+if(data.earlier !== undefined && func0.call(data, "earlier")){
+let data11 = data.earlier;
 const _errs24 = errors;
 if(!(((typeof data11 == "number") && (!(data11 % 1) && !isNaN(data11))) && (isFinite(data11)))){
-validate20.errors = [{instancePath:instancePath+"/kept",schemaPath:"#/properties/kept/type",keyword:"type",params:{type: "integer"},message:"must be integer"}];
+validate20.errors = [{instancePath:instancePath+"/earlier",schemaPath:"#/properties/earlier/type",keyword:"type",params:{type: "integer"},message:"must be integer"}];
 return false;
 }
 if(errors === _errs24){
 if((typeof data11 == "number") && (isFinite(data11))){
 if(data11 > 9007199254740991 || isNaN(data11)){
-validate20.errors = [{instancePath:instancePath+"/kept",schemaPath:"#/properties/kept/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"}];
+validate20.errors = [{instancePath:instancePath+"/earlier",schemaPath:"#/properties/earlier/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"}];
 return false;
 }
 else {
-if(data11 < 0 || isNaN(data11)){
-validate20.errors = [{instancePath:instancePath+"/kept",schemaPath:"#/properties/kept/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"}];
+if(data11 < 1 || isNaN(data11)){
+validate20.errors = [{instancePath:instancePath+"/earlier",schemaPath:"#/properties/earlier/minimum",keyword:"minimum",params:{comparison: ">=", limit: 1},message:"must be >= 1"}];
 return false;
 }
 }
@@ -364,22 +391,22 @@ else {
 var valid0 = true;
 }
 if(valid0){
-if(data.done !== undefined && func0.call(data, "done")){
-let data12 = data.done;
+if(data.failedBefore !== undefined && func0.call(data, "failedBefore")){
+let data12 = data.failedBefore;
 const _errs26 = errors;
 if(!(((typeof data12 == "number") && (!(data12 % 1) && !isNaN(data12))) && (isFinite(data12)))){
-validate20.errors = [{instancePath:instancePath+"/done",schemaPath:"#/properties/done/type",keyword:"type",params:{type: "integer"},message:"must be integer"}];
+validate20.errors = [{instancePath:instancePath+"/failedBefore",schemaPath:"#/properties/failedBefore/type",keyword:"type",params:{type: "integer"},message:"must be integer"}];
 return false;
 }
 if(errors === _errs26){
 if((typeof data12 == "number") && (isFinite(data12))){
 if(data12 > 9007199254740991 || isNaN(data12)){
-validate20.errors = [{instancePath:instancePath+"/done",schemaPath:"#/properties/done/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"}];
+validate20.errors = [{instancePath:instancePath+"/failedBefore",schemaPath:"#/properties/failedBefore/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"}];
 return false;
 }
 else {
-if(data12 < 0 || isNaN(data12)){
-validate20.errors = [{instancePath:instancePath+"/done",schemaPath:"#/properties/done/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"}];
+if(data12 < 1 || isNaN(data12)){
+validate20.errors = [{instancePath:instancePath+"/failedBefore",schemaPath:"#/properties/failedBefore/minimum",keyword:"minimum",params:{comparison: ">=", limit: 1},message:"must be >= 1"}];
 return false;
 }
 }
@@ -391,25 +418,49 @@ else {
 var valid0 = true;
 }
 if(valid0){
-if(data.bytes !== undefined && func0.call(data, "bytes")){
-let data13 = data.bytes;
+if(data.features !== undefined && func0.call(data, "features")){
+let data13 = data.features;
 const _errs28 = errors;
-if(!(((typeof data13 == "number") && (!(data13 % 1) && !isNaN(data13))) && (isFinite(data13)))){
-validate20.errors = [{instancePath:instancePath+"/bytes",schemaPath:"#/properties/bytes/type",keyword:"type",params:{type: "integer"},message:"must be integer"}];
-return false;
-}
 if(errors === _errs28){
-if((typeof data13 == "number") && (isFinite(data13))){
-if(data13 > 9007199254740991 || isNaN(data13)){
-validate20.errors = [{instancePath:instancePath+"/bytes",schemaPath:"#/properties/bytes/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"}];
+if(Array.isArray(data13)){
+if(data13.length > 16777216){
+validate20.errors = [{instancePath:instancePath+"/features",schemaPath:"#/properties/features/maxItems",keyword:"maxItems",params:{limit: 16777216},message:"must NOT have more than 16777216 items"}];
 return false;
 }
 else {
-if(data13 < 0 || isNaN(data13)){
-validate20.errors = [{instancePath:instancePath+"/bytes",schemaPath:"#/properties/bytes/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"}];
+var valid2 = true;
+const len1 = data13.length;
+for(let i1=0; i1<len1; i1++){
+let data14 = data13[i1];
+const _errs30 = errors;
+if(!(((typeof data14 == "number") && (!(data14 % 1) && !isNaN(data14))) && (isFinite(data14)))){
+validate20.errors = [{instancePath:instancePath+"/features/" + i1,schemaPath:"#/properties/features/items/type",keyword:"type",params:{type: "integer"},message:"must be integer"}];
+return false;
+}
+if(errors === _errs30){
+if((typeof data14 == "number") && (isFinite(data14))){
+if(data14 > 9007199254740991 || isNaN(data14)){
+validate20.errors = [{instancePath:instancePath+"/features/" + i1,schemaPath:"#/properties/features/items/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"}];
+return false;
+}
+else {
+if(data14 < 0 || isNaN(data14)){
+validate20.errors = [{instancePath:instancePath+"/features/" + i1,schemaPath:"#/properties/features/items/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"}];
 return false;
 }
 }
+}
+}
+var valid2 = _errs30 === errors;
+if(!valid2){
+break;
+}
+}
+}
+}
+else {
+validate20.errors = [{instancePath:instancePath+"/features",schemaPath:"#/properties/features/type",keyword:"type",params:{type: "array"},message:"must be array"}];
+return false;
 }
 }
 var valid0 = _errs28 === errors;
@@ -418,12 +469,114 @@ else {
 var valid0 = true;
 }
 if(valid0){
+if(data.incarnation !== undefined && func0.call(data, "incarnation")){
+let data15 = data.incarnation;
+const _errs32 = errors;
+if(errors === _errs32){
+if(typeof data15 === "string"){
+if(!pattern7.test(data15)){
+validate20.errors = [{instancePath:instancePath+"/incarnation",schemaPath:"#/properties/incarnation/pattern",keyword:"pattern",params:{pattern: "^[0-9a-f]{32}$"},message:"must match pattern \""+"^[0-9a-f]{32}$"+"\""}];
+return false;
+}
+}
+else {
+validate20.errors = [{instancePath:instancePath+"/incarnation",schemaPath:"#/properties/incarnation/type",keyword:"type",params:{type: "string"},message:"must be string"}];
+return false;
+}
+}
+var valid0 = _errs32 === errors;
+}
+else {
+var valid0 = true;
+}
+if(valid0){
+if(data.kept !== undefined && func0.call(data, "kept")){
+let data16 = data.kept;
+const _errs34 = errors;
+if(!(((typeof data16 == "number") && (!(data16 % 1) && !isNaN(data16))) && (isFinite(data16)))){
+validate20.errors = [{instancePath:instancePath+"/kept",schemaPath:"#/properties/kept/type",keyword:"type",params:{type: "integer"},message:"must be integer"}];
+return false;
+}
+if(errors === _errs34){
+if((typeof data16 == "number") && (isFinite(data16))){
+if(data16 > 9007199254740991 || isNaN(data16)){
+validate20.errors = [{instancePath:instancePath+"/kept",schemaPath:"#/properties/kept/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"}];
+return false;
+}
+else {
+if(data16 < 0 || isNaN(data16)){
+validate20.errors = [{instancePath:instancePath+"/kept",schemaPath:"#/properties/kept/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"}];
+return false;
+}
+}
+}
+}
+var valid0 = _errs34 === errors;
+}
+else {
+var valid0 = true;
+}
+if(valid0){
+if(data.done !== undefined && func0.call(data, "done")){
+let data17 = data.done;
+const _errs36 = errors;
+if(!(((typeof data17 == "number") && (!(data17 % 1) && !isNaN(data17))) && (isFinite(data17)))){
+validate20.errors = [{instancePath:instancePath+"/done",schemaPath:"#/properties/done/type",keyword:"type",params:{type: "integer"},message:"must be integer"}];
+return false;
+}
+if(errors === _errs36){
+if((typeof data17 == "number") && (isFinite(data17))){
+if(data17 > 9007199254740991 || isNaN(data17)){
+validate20.errors = [{instancePath:instancePath+"/done",schemaPath:"#/properties/done/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"}];
+return false;
+}
+else {
+if(data17 < 0 || isNaN(data17)){
+validate20.errors = [{instancePath:instancePath+"/done",schemaPath:"#/properties/done/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"}];
+return false;
+}
+}
+}
+}
+var valid0 = _errs36 === errors;
+}
+else {
+var valid0 = true;
+}
+if(valid0){
+if(data.bytes !== undefined && func0.call(data, "bytes")){
+let data18 = data.bytes;
+const _errs38 = errors;
+if(!(((typeof data18 == "number") && (!(data18 % 1) && !isNaN(data18))) && (isFinite(data18)))){
+validate20.errors = [{instancePath:instancePath+"/bytes",schemaPath:"#/properties/bytes/type",keyword:"type",params:{type: "integer"},message:"must be integer"}];
+return false;
+}
+if(errors === _errs38){
+if((typeof data18 == "number") && (isFinite(data18))){
+if(data18 > 9007199254740991 || isNaN(data18)){
+validate20.errors = [{instancePath:instancePath+"/bytes",schemaPath:"#/properties/bytes/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"}];
+return false;
+}
+else {
+if(data18 < 0 || isNaN(data18)){
+validate20.errors = [{instancePath:instancePath+"/bytes",schemaPath:"#/properties/bytes/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"}];
+return false;
+}
+}
+}
+}
+var valid0 = _errs38 === errors;
+}
+else {
+var valid0 = true;
+}
+if(valid0){
 if(data.sha256 !== undefined && func0.call(data, "sha256")){
-let data14 = data.sha256;
-const _errs30 = errors;
-if(errors === _errs30){
-if(typeof data14 === "string"){
-if(!pattern4.test(data14)){
+let data19 = data.sha256;
+const _errs40 = errors;
+if(errors === _errs40){
+if(typeof data19 === "string"){
+if(!pattern4.test(data19)){
 validate20.errors = [{instancePath:instancePath+"/sha256",schemaPath:"#/properties/sha256/pattern",keyword:"pattern",params:{pattern: "^[0-9a-f]{64}$"},message:"must match pattern \""+"^[0-9a-f]{64}$"+"\""}];
 return false;
 }
@@ -433,18 +586,18 @@ validate20.errors = [{instancePath:instancePath+"/sha256",schemaPath:"#/properti
 return false;
 }
 }
-var valid0 = _errs30 === errors;
+var valid0 = _errs40 === errors;
 }
 else {
 var valid0 = true;
 }
 if(valid0){
 if(data.digest !== undefined && func0.call(data, "digest")){
-let data15 = data.digest;
-const _errs32 = errors;
-if(errors === _errs32){
-if(typeof data15 === "string"){
-if(!pattern4.test(data15)){
+let data20 = data.digest;
+const _errs42 = errors;
+if(errors === _errs42){
+if(typeof data20 === "string"){
+if(!pattern4.test(data20)){
 validate20.errors = [{instancePath:instancePath+"/digest",schemaPath:"#/properties/digest/pattern",keyword:"pattern",params:{pattern: "^[0-9a-f]{64}$"},message:"must match pattern \""+"^[0-9a-f]{64}$"+"\""}];
 return false;
 }
@@ -454,10 +607,14 @@ validate20.errors = [{instancePath:instancePath+"/digest",schemaPath:"#/properti
 return false;
 }
 }
-var valid0 = _errs32 === errors;
+var valid0 = _errs42 === errors;
 }
 else {
 var valid0 = true;
+}
+}
+}
+}
 }
 }
 }

@@ -6,9 +6,9 @@
  */
 export interface Transaction {
 /**
- * Version 1 lacks each optional key, and again, withdraw and miss; version 2 lacks lone and said; version 3 lacks sealed; version 4 lacks the parameters of results.
+ * Version 1 lacks each optional key, and again, withdraw and miss; version 2 lacks lone and said; version 3 lacks sealed; version 4 lacks the parameters of results. Version 5 lacks selections, select, supersede, cancel, and origin with the keys that follow it.
  */
-schema: ("flockstep-transaction-v1" | "flockstep-transaction-v2" | "flockstep-transaction-v3" | "flockstep-transaction-v4" | "flockstep-transaction-v5")
+schema: ("flockstep-transaction-v1" | "flockstep-transaction-v2" | "flockstep-transaction-v3" | "flockstep-transaction-v4" | "flockstep-transaction-v5" | "flockstep-transaction-v6")
 epoch: string
 shard: number
 number: number
@@ -97,6 +97,21 @@ parameters?: {
 name: string
 value: string
 }[]
+/**
+ * Which file the input is, however its path was spelled: the origin of an input root and the path below it.
+ */
+origin?: string
+/**
+ * Processes that the command left behind still held its output and were killed.
+ */
+leftoversKilled?: true
+/**
+ * Measured use of resources; a key is absent where it cannot be measured.
+ */
+usage?: {
+cpuMs?: number
+peakMemoryBytes?: number
+}
 }
 } | {
 kind: "commit"
@@ -163,6 +178,21 @@ parameters?: {
 name: string
 value: string
 }[]
+/**
+ * Which file the input is, however its path was spelled: the origin of an input root and the path below it.
+ */
+origin?: string
+/**
+ * Processes that the command left behind still held its output and were killed.
+ */
+leftoversKilled?: true
+/**
+ * Measured use of resources; a key is absent where it cannot be measured.
+ */
+usage?: {
+cpuMs?: number
+peakMemoryBytes?: number
+}
 }
 } | {
 kind: "finish"
@@ -204,6 +234,52 @@ parameters?: {
 name: string
 value: string
 }[]
+/**
+ * Which file the input is, however its path was spelled: the origin of an input root and the path below it.
+ */
+origin?: string
+/**
+ * The job is of an older format: the name identifies the item, and the origin only locates its file.
+ */
+byName?: true
+/**
+ * Position in the list of the run that named the item last.
+ */
+position?: number
+/**
+ * Modification time of the file, in Unix nanoseconds. Absent when the file was too new for its time to be trusted.
+ */
+modifiedNs?: string
+/**
+ * The content digest is made from the size and the modification time, not from the bytes.
+ */
+unhashed?: true
+/**
+ * What the content did to the program that measures coverage.
+ */
+finding?: {
+kind: ("crash" | "hang")
+signal?: string
+}
+/**
+ * Items of a lower rank should start first.
+ */
+rank?: number
+/**
+ * Resources of this item, in place of those that the options give to every item.
+ */
+needs?: {
+cpus?: number
+memoryBytes?: number
+gpus?: number
+timeoutMs?: number
+}
+/**
+ * Coverage features of the item. They enter the features of its shard together with it.
+ * 
+ * @maxItems 16777216
+ */
+features?: number[]
 } | {
 kind: "again"
 /**
@@ -238,6 +314,46 @@ value: string
  * Number of grants of this item so far: it only grows.
  */
 token: number
+/**
+ * Which file the input is, however its path was spelled: the origin of an input root and the path below it.
+ */
+origin?: string
+/**
+ * The job is of an older format: the name identifies the item, and the origin only locates its file.
+ */
+byName?: true
+/**
+ * Position in the list of the run that named the item last.
+ */
+position?: number
+/**
+ * Modification time of the file, in Unix nanoseconds. Absent when the file was too new for its time to be trusted.
+ */
+modifiedNs?: string
+/**
+ * The content digest is made from the size and the modification time, not from the bytes.
+ */
+unhashed?: true
+/**
+ * What the content did to the program that measures coverage.
+ */
+finding?: {
+kind: ("crash" | "hang")
+signal?: string
+}
+/**
+ * Items of a lower rank should start first.
+ */
+rank?: number
+/**
+ * Resources of this item, in place of those that the options give to every item.
+ */
+needs?: {
+cpus?: number
+memoryBytes?: number
+gpus?: number
+timeoutMs?: number
+}
 } | {
 kind: "withdraw"
 /**
@@ -262,6 +378,10 @@ token: number
  * For people.
  */
 reason: string
+/**
+ * The input belongs to a directory that this master does not name: when no member sees it, the item leaves the selection and does not fail.
+ */
+setAside?: true
 } | {
 kind: "fail"
 /**
@@ -335,6 +455,21 @@ parameters?: {
 name: string
 value: string
 }[]
+/**
+ * Which file the input is, however its path was spelled: the origin of an input root and the path below it.
+ */
+origin?: string
+/**
+ * Processes that the command left behind still held its output and were killed.
+ */
+leftoversKilled?: true
+/**
+ * Measured use of resources; a key is absent where it cannot be measured.
+ */
+usage?: {
+cpuMs?: number
+peakMemoryBytes?: number
+}
 }
 } | {
 kind: "release"
@@ -357,6 +492,101 @@ item: string
  */
 token: number
 } | {
+kind: "select"
+/**
+ * Key of the item.
+ */
+item: string
+/**
+ * Replaces what is known of the input.
+ */
+input?: {
+name: (null | string)
+bytes: number
+parent: (null | string)
+/**
+ * The content stands in our own store.
+ */
+adopted: boolean
+/**
+ * SHA-256 of the content, where the key is another.
+ */
+content?: string
+/**
+ * The content was copied to epochs/<epoch>/inputs.
+ */
+stored?: boolean
+/**
+ * Values that the item was made of, instead of a file.
+ * 
+ * @maxItems 256
+ */
+parameters?: {
+name: string
+value: string
+}[]
+/**
+ * Which file the input is, however its path was spelled: the origin of an input root and the path below it.
+ */
+origin?: string
+/**
+ * The job is of an older format: the name identifies the item, and the origin only locates its file.
+ */
+byName?: true
+/**
+ * Position in the list of the run that named the item last.
+ */
+position?: number
+/**
+ * Modification time of the file, in Unix nanoseconds. Absent when the file was too new for its time to be trusted.
+ */
+modifiedNs?: string
+/**
+ * The content digest is made from the size and the modification time, not from the bytes.
+ */
+unhashed?: true
+/**
+ * What the content did to the program that measures coverage.
+ */
+finding?: {
+kind: ("crash" | "hang")
+signal?: string
+}
+/**
+ * Items of a lower rank should start first.
+ */
+rank?: number
+/**
+ * Resources of this item, in place of those that the options give to every item.
+ */
+needs?: {
+cpus?: number
+memoryBytes?: number
+gpus?: number
+timeoutMs?: number
+}
+}
+} | {
+kind: "supersede"
+/**
+ * Key of the item.
+ */
+item: string
+} | {
+kind: "cancel"
+/**
+ * Key of the item.
+ */
+item: string
+/**
+ * Number of grants of this item so far: it only grows.
+ */
+token: number
+/**
+ * For people.
+ */
+reason: string
+} | {
 kind: "view"
 /**
  * @maxItems 4096
@@ -366,6 +596,10 @@ members: string[]
  * An item that was lost twice with its master runs alone; a loss is an attempt only while it ran alone. Left out: each loss is one.
  */
 lone?: true
+/**
+ * A higher number than that of the shard begins a new selection, which holds no item yet.
+ */
+selection?: number
 } | {
 kind: "roll"
 /**
@@ -376,7 +610,7 @@ segment: string
 digest: string
 }
 
-const schema31 = {"$schema":"https://json-schema.org/draft/2020-12/schema","$id":"flockstep-transaction-v5","title":"Transaction","description":"One immutable step of a ledger shard. Create-once: epochs/<epoch>/ledger/<shard>/<segment>/<number>.json.","type":"object","additionalProperties":false,"required":["schema","epoch","shard","number","previous","view","incarnation","nonce","operations","digest"],"properties":{"schema":{"type":"string","enum":["flockstep-transaction-v1","flockstep-transaction-v2","flockstep-transaction-v3","flockstep-transaction-v4","flockstep-transaction-v5"],"description":"Version 1 lacks each optional key, and again, withdraw and miss; version 2 lacks lone and said; version 3 lacks sealed; version 4 lacks the parameters of results."},"epoch":{"type":"string","pattern":"^[0-9a-f]{64}$"},"shard":{"type":"integer","minimum":0,"maximum":63},"number":{"type":"integer","minimum":1,"maximum":9007199254740991},"previous":{"type":"string","pattern":"^([0-9a-f]{64})?$","description":"Digest of the transaction before it, or empty."},"view":{"type":"integer","minimum":1,"maximum":9007199254740991},"incarnation":{"type":"string","pattern":"^[0-9a-f]{32}$"},"nonce":{"type":"string","pattern":"^[0-9a-f]{32}$","description":"Makes the bytes unique to their writer."},"operations":{"type":"array","minItems":1,"maxItems":4096,"items":{"type":"object","discriminator":{"propertyName":"kind"},"oneOf":[{"description":"pending -> leased; the owner is the incarnation of the transaction.","type":"object","additionalProperties":false,"required":["kind","item","token"],"properties":{"kind":{"const":"claim","type":"string"},"item":{"type":"string","pattern":"^[0-9a-f]{64}$","description":"Key of the item."},"token":{"type":"integer","minimum":1,"maximum":9007199254740991,"description":"Number of grants of this item so far: it only grows."},"round":{"type":"integer","minimum":1,"maximum":4294967295,"description":"Round of the job in which it is run: epochs/<epoch>/rounds/<round>.json."}}},{"description":"leased -> done without a visible output.","type":"object","additionalProperties":false,"required":["kind","item","token","result"],"properties":{"kind":{"const":"complete","type":"string"},"item":{"type":"string","pattern":"^[0-9a-f]{64}$","description":"Key of the item."},"token":{"type":"integer","minimum":1,"maximum":9007199254740991,"description":"Number of grants of this item so far: it only grows."},"result":{"description":"How the attempt ended.","type":"object","additionalProperties":false,"required":["exitStatus","signal","durationMs","stdout","stderr"],"properties":{"exitStatus":{"anyOf":[{"type":"null"},{"type":"integer","minimum":0,"maximum":255}]},"signal":{"anyOf":[{"type":"null"},{"type":"string","pattern":"^SIG[A-Z0-9+-]{1,16}$"}]},"durationMs":{"type":"integer","minimum":0,"maximum":9007199254740991},"stdout":{"type":"object","additionalProperties":false,"required":["bytes","sha256"],"properties":{"bytes":{"type":"integer","minimum":0,"maximum":9007199254740991},"sha256":{"type":"string","pattern":"^[0-9a-f]{64}$"}}},"stderr":{"type":"object","additionalProperties":false,"required":["bytes","sha256"],"properties":{"bytes":{"type":"integer","minimum":0,"maximum":9007199254740991},"sha256":{"type":"string","pattern":"^[0-9a-f]{64}$"}}},"timedOut":{"type":"boolean"},"finding":{"type":"string","enum":["crash"],"description":"What the command found out about its input by the way it ended."},"startedAt":{"type":"integer","minimum":0,"maximum":9007199254740991,"description":"Unix milliseconds, by the clock of its host."},"host":{"type":"string","pattern":"^[^\\u0000]{1,128}$"},"worker":{"type":"integer","minimum":1,"maximum":65535},"attempts":{"type":"integer","minimum":1,"maximum":9007199254740991,"description":"Attempts at the item, this one included."},"name":{"type":"string","pattern":"^[^\\u0000]{1,4096}$","description":"Of the item."},"content":{"type":"string","pattern":"^[0-9a-f]{64}$","description":"SHA-256 of the content, where the key is another."},"parameters":{"type":"array","maxItems":256,"description":"Values that the item was made of, instead of a file.","items":{"type":"object","additionalProperties":false,"required":["name","value"],"properties":{"name":{"type":"string","pattern":"^[^\\u0000]{1,256}$"},"value":{"type":"string","pattern":"^[^\\u0000]{0,4096}$"}}}}}}}},{"description":"leased -> committing; irreversible. A result that stands in the stage has how the attempt ended beside it.","type":"object","additionalProperties":false,"required":["kind","item","token","record"],"properties":{"kind":{"const":"commit","type":"string"},"item":{"type":"string","pattern":"^[0-9a-f]{64}$","description":"Key of the item."},"token":{"type":"integer","minimum":1,"maximum":9007199254740991,"description":"Number of grants of this item so far: it only grows."},"record":{"type":"string","pattern":"^[0-9a-f]{64}$","description":"SHA-256 of the sealed result."},"sealed":{"type":"string","pattern":"^\\{[^\\n\\u0000]+\\}$","description":"The sealed result itself, without its newline. Left out: it stands in the stage of the attempt."},"result":{"description":"How the attempt ended.","type":"object","additionalProperties":false,"required":["exitStatus","signal","durationMs","stdout","stderr"],"properties":{"exitStatus":{"anyOf":[{"type":"null"},{"type":"integer","minimum":0,"maximum":255}]},"signal":{"anyOf":[{"type":"null"},{"type":"string","pattern":"^SIG[A-Z0-9+-]{1,16}$"}]},"durationMs":{"type":"integer","minimum":0,"maximum":9007199254740991},"stdout":{"type":"object","additionalProperties":false,"required":["bytes","sha256"],"properties":{"bytes":{"type":"integer","minimum":0,"maximum":9007199254740991},"sha256":{"type":"string","pattern":"^[0-9a-f]{64}$"}}},"stderr":{"type":"object","additionalProperties":false,"required":["bytes","sha256"],"properties":{"bytes":{"type":"integer","minimum":0,"maximum":9007199254740991},"sha256":{"type":"string","pattern":"^[0-9a-f]{64}$"}}},"timedOut":{"type":"boolean"},"finding":{"type":"string","enum":["crash"],"description":"What the command found out about its input by the way it ended."},"startedAt":{"type":"integer","minimum":0,"maximum":9007199254740991,"description":"Unix milliseconds, by the clock of its host."},"host":{"type":"string","pattern":"^[^\\u0000]{1,128}$"},"worker":{"type":"integer","minimum":1,"maximum":65535},"attempts":{"type":"integer","minimum":1,"maximum":9007199254740991,"description":"Attempts at the item, this one included."},"name":{"type":"string","pattern":"^[^\\u0000]{1,4096}$","description":"Of the item."},"content":{"type":"string","pattern":"^[0-9a-f]{64}$","description":"SHA-256 of the content, where the key is another."},"parameters":{"type":"array","maxItems":256,"description":"Values that the item was made of, instead of a file.","items":{"type":"object","additionalProperties":false,"required":["name","value"],"properties":{"name":{"type":"string","pattern":"^[^\\u0000]{1,256}$"},"value":{"type":"string","pattern":"^[^\\u0000]{0,4096}$"}}}}}}}},{"description":"committing -> done: the result is visible.","type":"object","additionalProperties":false,"required":["kind","item","token"],"properties":{"kind":{"const":"finish","type":"string"},"item":{"type":"string","pattern":"^[0-9a-f]{64}$","description":"Key of the item."},"token":{"type":"integer","minimum":1,"maximum":9007199254740991,"description":"Number of grants of this item so far: it only grows."}}},{"description":"Makes an item known; nothing happens when it is known already.","type":"object","additionalProperties":false,"required":["kind","item","name","bytes","parent","adopted"],"properties":{"kind":{"const":"add","type":"string"},"item":{"type":"string","pattern":"^[0-9a-f]{64}$","description":"Key of the item."},"name":{"anyOf":[{"type":"null"},{"type":"string","pattern":"^[^\\u0000]{1,4096}$","description":"Path of the input, as it was found."}]},"bytes":{"type":"integer","minimum":0,"maximum":9007199254740991},"parent":{"anyOf":[{"type":"null"},{"type":"string","pattern":"^[0-9a-f]{64}$"}]},"adopted":{"type":"boolean","description":"The content stands in our own store."},"content":{"type":"string","pattern":"^[0-9a-f]{64}$","description":"SHA-256 of the content, where the key is another."},"stored":{"type":"boolean","description":"The content was copied to epochs/<epoch>/inputs."},"parameters":{"type":"array","maxItems":256,"description":"Values that the item was made of, instead of a file.","items":{"type":"object","additionalProperties":false,"required":["name","value"],"properties":{"name":{"type":"string","pattern":"^[^\\u0000]{1,256}$"},"value":{"type":"string","pattern":"^[^\\u0000]{0,4096}$"}}}}}},{"description":"done, failed or withdrawn -> pending: the item is run again, with all its attempts.","type":"object","additionalProperties":false,"required":["kind","item","token","name","bytes","parent","adopted"],"properties":{"kind":{"const":"again","type":"string"},"item":{"type":"string","pattern":"^[0-9a-f]{64}$","description":"Key of the item."},"name":{"anyOf":[{"type":"null"},{"type":"string","pattern":"^[^\\u0000]{1,4096}$","description":"Path of the input, as it was found."}]},"bytes":{"type":"integer","minimum":0,"maximum":9007199254740991},"parent":{"anyOf":[{"type":"null"},{"type":"string","pattern":"^[0-9a-f]{64}$"}]},"adopted":{"type":"boolean","description":"The content stands in our own store."},"content":{"type":"string","pattern":"^[0-9a-f]{64}$","description":"SHA-256 of the content, where the key is another."},"stored":{"type":"boolean","description":"The content was copied to epochs/<epoch>/inputs."},"parameters":{"type":"array","maxItems":256,"description":"Values that the item was made of, instead of a file.","items":{"type":"object","additionalProperties":false,"required":["name","value"],"properties":{"name":{"type":"string","pattern":"^[^\\u0000]{1,256}$"},"value":{"type":"string","pattern":"^[^\\u0000]{0,4096}$"}}}},"token":{"type":"integer","minimum":0,"maximum":9007199254740991,"description":"Number of grants of this item so far: it only grows."}}},{"description":"leased or failed -> withdrawn: its input has another content now.","type":"object","additionalProperties":false,"required":["kind","item","token"],"properties":{"kind":{"const":"withdraw","type":"string"},"item":{"type":"string","pattern":"^[0-9a-f]{64}$","description":"Key of the item."},"token":{"type":"integer","minimum":0,"maximum":9007199254740991,"description":"Number of grants of this item so far: it only grows."}}},{"description":"leased -> pending, for a member that sees the input; failed when no member does.","type":"object","additionalProperties":false,"required":["kind","item","token","reason"],"properties":{"kind":{"const":"miss","type":"string"},"item":{"type":"string","pattern":"^[0-9a-f]{64}$","description":"Key of the item."},"token":{"type":"integer","minimum":1,"maximum":9007199254740991,"description":"Number of grants of this item so far: it only grows."},"reason":{"type":"string","pattern":"^[^\\u0000]{0,512}$","description":"For people."}}},{"description":"leased -> pending, or failed when final.","type":"object","additionalProperties":false,"required":["kind","item","token","reason","limit","final"],"properties":{"kind":{"const":"fail","type":"string"},"item":{"type":"string","pattern":"^[0-9a-f]{64}$","description":"Key of the item."},"token":{"type":"integer","minimum":1,"maximum":9007199254740991,"description":"Number of grants of this item so far: it only grows."},"reason":{"type":"string","pattern":"^[^\\u0000]{0,512}$","description":"For people."},"limit":{"type":"integer","minimum":1,"maximum":9007199254740991,"description":"Attempts allowed by the writer."},"final":{"type":"boolean","description":"Exactly when attempts have reached the limit."},"said":{"type":"string","pattern":"^[^\\u0000]{1,200}$","description":"Last line that the command wrote on standard error."},"result":{"description":"How the attempt ended.","type":"object","additionalProperties":false,"required":["exitStatus","signal","durationMs","stdout","stderr"],"properties":{"exitStatus":{"anyOf":[{"type":"null"},{"type":"integer","minimum":0,"maximum":255}]},"signal":{"anyOf":[{"type":"null"},{"type":"string","pattern":"^SIG[A-Z0-9+-]{1,16}$"}]},"durationMs":{"type":"integer","minimum":0,"maximum":9007199254740991},"stdout":{"type":"object","additionalProperties":false,"required":["bytes","sha256"],"properties":{"bytes":{"type":"integer","minimum":0,"maximum":9007199254740991},"sha256":{"type":"string","pattern":"^[0-9a-f]{64}$"}}},"stderr":{"type":"object","additionalProperties":false,"required":["bytes","sha256"],"properties":{"bytes":{"type":"integer","minimum":0,"maximum":9007199254740991},"sha256":{"type":"string","pattern":"^[0-9a-f]{64}$"}}},"timedOut":{"type":"boolean"},"finding":{"type":"string","enum":["crash"],"description":"What the command found out about its input by the way it ended."},"startedAt":{"type":"integer","minimum":0,"maximum":9007199254740991,"description":"Unix milliseconds, by the clock of its host."},"host":{"type":"string","pattern":"^[^\\u0000]{1,128}$"},"worker":{"type":"integer","minimum":1,"maximum":65535},"attempts":{"type":"integer","minimum":1,"maximum":9007199254740991,"description":"Attempts at the item, this one included."},"name":{"type":"string","pattern":"^[^\\u0000]{1,4096}$","description":"Of the item."},"content":{"type":"string","pattern":"^[0-9a-f]{64}$","description":"SHA-256 of the content, where the key is another."},"parameters":{"type":"array","maxItems":256,"description":"Values that the item was made of, instead of a file.","items":{"type":"object","additionalProperties":false,"required":["name","value"],"properties":{"name":{"type":"string","pattern":"^[^\\u0000]{1,256}$"},"value":{"type":"string","pattern":"^[^\\u0000]{0,4096}$"}}}}}}}},{"description":"leased -> pending; the grant does not count as an attempt.","type":"object","additionalProperties":false,"required":["kind","item","token"],"properties":{"kind":{"const":"release","type":"string"},"item":{"type":"string","pattern":"^[0-9a-f]{64}$","description":"Key of the item."},"token":{"type":"integer","minimum":1,"maximum":9007199254740991,"description":"Number of grants of this item so far: it only grows."}}},{"description":"leased -> pending, taken back by whoever may write to the directory; the grant does not count as an attempt. Alone in its transaction, its writer need be no member.","type":"object","additionalProperties":false,"required":["kind","item","token"],"properties":{"kind":{"const":"revoke","type":"string"},"item":{"type":"string","pattern":"^[0-9a-f]{64}$","description":"Key of the item."},"token":{"type":"integer","minimum":1,"maximum":9007199254740991,"description":"Number of grants of this item so far: it only grows."}}},{"description":"First operation of the first transaction of a newer view: expires every lease of a non-member.","type":"object","additionalProperties":false,"required":["kind","members"],"properties":{"kind":{"const":"view","type":"string"},"members":{"type":"array","maxItems":4096,"items":{"type":"string","pattern":"^[0-9a-f]{32}$"}},"lone":{"type":"boolean","const":true,"description":"An item that was lost twice with its master runs alone; a loss is an attempt only while it ran alone. Left out: each loss is one."}}},{"description":"Last operation: the transactions that follow stand in this directory.","type":"object","additionalProperties":false,"required":["kind","segment"],"properties":{"kind":{"const":"roll","type":"string"},"segment":{"type":"string","pattern":"^[1-9][0-9]{0,15}-[0-9a-f]{32}$","description":"Number of its first transaction, and 16 random bytes: no name is used twice."}}}]}},"digest":{"type":"string","pattern":"^[0-9a-f]{64}$"}}};
+const schema31 = {"$schema":"https://json-schema.org/draft/2020-12/schema","$id":"flockstep-transaction-v6","title":"Transaction","description":"One immutable step of a ledger shard. Create-once: epochs/<epoch>/ledger/<shard>/<segment>/<number>.json.","type":"object","additionalProperties":false,"required":["schema","epoch","shard","number","previous","view","incarnation","nonce","operations","digest"],"properties":{"schema":{"type":"string","enum":["flockstep-transaction-v1","flockstep-transaction-v2","flockstep-transaction-v3","flockstep-transaction-v4","flockstep-transaction-v5","flockstep-transaction-v6"],"description":"Version 1 lacks each optional key, and again, withdraw and miss; version 2 lacks lone and said; version 3 lacks sealed; version 4 lacks the parameters of results. Version 5 lacks selections, select, supersede, cancel, and origin with the keys that follow it."},"epoch":{"type":"string","pattern":"^[0-9a-f]{64}$"},"shard":{"type":"integer","minimum":0,"maximum":63},"number":{"type":"integer","minimum":1,"maximum":9007199254740991},"previous":{"type":"string","pattern":"^([0-9a-f]{64})?$","description":"Digest of the transaction before it, or empty."},"view":{"type":"integer","minimum":1,"maximum":9007199254740991},"incarnation":{"type":"string","pattern":"^[0-9a-f]{32}$"},"nonce":{"type":"string","pattern":"^[0-9a-f]{32}$","description":"Makes the bytes unique to their writer."},"operations":{"type":"array","minItems":1,"maxItems":4096,"items":{"type":"object","discriminator":{"propertyName":"kind"},"oneOf":[{"description":"pending -> leased; the owner is the incarnation of the transaction.","type":"object","additionalProperties":false,"required":["kind","item","token"],"properties":{"kind":{"const":"claim","type":"string"},"item":{"type":"string","pattern":"^[0-9a-f]{64}$","description":"Key of the item."},"token":{"type":"integer","minimum":1,"maximum":9007199254740991,"description":"Number of grants of this item so far: it only grows."},"round":{"type":"integer","minimum":1,"maximum":4294967295,"description":"Round of the job in which it is run: epochs/<epoch>/rounds/<round>.json."}}},{"description":"leased -> done without a visible output.","type":"object","additionalProperties":false,"required":["kind","item","token","result"],"properties":{"kind":{"const":"complete","type":"string"},"item":{"type":"string","pattern":"^[0-9a-f]{64}$","description":"Key of the item."},"token":{"type":"integer","minimum":1,"maximum":9007199254740991,"description":"Number of grants of this item so far: it only grows."},"result":{"description":"How the attempt ended.","type":"object","additionalProperties":false,"required":["exitStatus","signal","durationMs","stdout","stderr"],"properties":{"exitStatus":{"anyOf":[{"type":"null"},{"type":"integer","minimum":0,"maximum":255}]},"signal":{"anyOf":[{"type":"null"},{"type":"string","pattern":"^SIG[A-Z0-9+-]{1,16}$"}]},"durationMs":{"type":"integer","minimum":0,"maximum":9007199254740991},"stdout":{"type":"object","additionalProperties":false,"required":["bytes","sha256"],"properties":{"bytes":{"type":"integer","minimum":0,"maximum":9007199254740991},"sha256":{"type":"string","pattern":"^[0-9a-f]{64}$"}}},"stderr":{"type":"object","additionalProperties":false,"required":["bytes","sha256"],"properties":{"bytes":{"type":"integer","minimum":0,"maximum":9007199254740991},"sha256":{"type":"string","pattern":"^[0-9a-f]{64}$"}}},"timedOut":{"type":"boolean"},"finding":{"type":"string","enum":["crash"],"description":"What the command found out about its input by the way it ended."},"startedAt":{"type":"integer","minimum":0,"maximum":9007199254740991,"description":"Unix milliseconds, by the clock of its host."},"host":{"type":"string","pattern":"^[^\\u0000]{1,128}$"},"worker":{"type":"integer","minimum":1,"maximum":65535},"attempts":{"type":"integer","minimum":1,"maximum":9007199254740991,"description":"Attempts at the item, this one included."},"name":{"type":"string","pattern":"^[^\\u0000]{1,4096}$","description":"Of the item."},"content":{"type":"string","pattern":"^[0-9a-f]{64}$","description":"SHA-256 of the content, where the key is another."},"parameters":{"type":"array","maxItems":256,"description":"Values that the item was made of, instead of a file.","items":{"type":"object","additionalProperties":false,"required":["name","value"],"properties":{"name":{"type":"string","pattern":"^[^\\u0000]{1,256}$"},"value":{"type":"string","pattern":"^[^\\u0000]{0,4096}$"}}}},"origin":{"type":"string","pattern":"^[^\\u0000]{1,16384}$","description":"Which file the input is, however its path was spelled: the origin of an input root and the path below it."},"leftoversKilled":{"type":"boolean","const":true,"description":"Processes that the command left behind still held its output and were killed."},"usage":{"description":"Measured use of resources; a key is absent where it cannot be measured.","type":"object","additionalProperties":false,"required":[],"properties":{"cpuMs":{"type":"integer","minimum":0,"maximum":9007199254740991},"peakMemoryBytes":{"type":"integer","minimum":0,"maximum":9007199254740991}}}}}}},{"description":"leased -> committing; irreversible. A result that stands in the stage has how the attempt ended beside it.","type":"object","additionalProperties":false,"required":["kind","item","token","record"],"properties":{"kind":{"const":"commit","type":"string"},"item":{"type":"string","pattern":"^[0-9a-f]{64}$","description":"Key of the item."},"token":{"type":"integer","minimum":1,"maximum":9007199254740991,"description":"Number of grants of this item so far: it only grows."},"record":{"type":"string","pattern":"^[0-9a-f]{64}$","description":"SHA-256 of the sealed result."},"sealed":{"type":"string","pattern":"^\\{[^\\n\\u0000]+\\}$","description":"The sealed result itself, without its newline. Left out: it stands in the stage of the attempt."},"result":{"description":"How the attempt ended.","type":"object","additionalProperties":false,"required":["exitStatus","signal","durationMs","stdout","stderr"],"properties":{"exitStatus":{"anyOf":[{"type":"null"},{"type":"integer","minimum":0,"maximum":255}]},"signal":{"anyOf":[{"type":"null"},{"type":"string","pattern":"^SIG[A-Z0-9+-]{1,16}$"}]},"durationMs":{"type":"integer","minimum":0,"maximum":9007199254740991},"stdout":{"type":"object","additionalProperties":false,"required":["bytes","sha256"],"properties":{"bytes":{"type":"integer","minimum":0,"maximum":9007199254740991},"sha256":{"type":"string","pattern":"^[0-9a-f]{64}$"}}},"stderr":{"type":"object","additionalProperties":false,"required":["bytes","sha256"],"properties":{"bytes":{"type":"integer","minimum":0,"maximum":9007199254740991},"sha256":{"type":"string","pattern":"^[0-9a-f]{64}$"}}},"timedOut":{"type":"boolean"},"finding":{"type":"string","enum":["crash"],"description":"What the command found out about its input by the way it ended."},"startedAt":{"type":"integer","minimum":0,"maximum":9007199254740991,"description":"Unix milliseconds, by the clock of its host."},"host":{"type":"string","pattern":"^[^\\u0000]{1,128}$"},"worker":{"type":"integer","minimum":1,"maximum":65535},"attempts":{"type":"integer","minimum":1,"maximum":9007199254740991,"description":"Attempts at the item, this one included."},"name":{"type":"string","pattern":"^[^\\u0000]{1,4096}$","description":"Of the item."},"content":{"type":"string","pattern":"^[0-9a-f]{64}$","description":"SHA-256 of the content, where the key is another."},"parameters":{"type":"array","maxItems":256,"description":"Values that the item was made of, instead of a file.","items":{"type":"object","additionalProperties":false,"required":["name","value"],"properties":{"name":{"type":"string","pattern":"^[^\\u0000]{1,256}$"},"value":{"type":"string","pattern":"^[^\\u0000]{0,4096}$"}}}},"origin":{"type":"string","pattern":"^[^\\u0000]{1,16384}$","description":"Which file the input is, however its path was spelled: the origin of an input root and the path below it."},"leftoversKilled":{"type":"boolean","const":true,"description":"Processes that the command left behind still held its output and were killed."},"usage":{"description":"Measured use of resources; a key is absent where it cannot be measured.","type":"object","additionalProperties":false,"required":[],"properties":{"cpuMs":{"type":"integer","minimum":0,"maximum":9007199254740991},"peakMemoryBytes":{"type":"integer","minimum":0,"maximum":9007199254740991}}}}}}},{"description":"committing -> done: the result is visible.","type":"object","additionalProperties":false,"required":["kind","item","token"],"properties":{"kind":{"const":"finish","type":"string"},"item":{"type":"string","pattern":"^[0-9a-f]{64}$","description":"Key of the item."},"token":{"type":"integer","minimum":1,"maximum":9007199254740991,"description":"Number of grants of this item so far: it only grows."}}},{"description":"Makes an item known; nothing happens when it is known already.","type":"object","additionalProperties":false,"required":["kind","item","name","bytes","parent","adopted"],"properties":{"kind":{"const":"add","type":"string"},"item":{"type":"string","pattern":"^[0-9a-f]{64}$","description":"Key of the item."},"name":{"anyOf":[{"type":"null"},{"type":"string","pattern":"^[^\\u0000]{1,4096}$","description":"Path of the input, as it was found."}]},"bytes":{"type":"integer","minimum":0,"maximum":9007199254740991},"parent":{"anyOf":[{"type":"null"},{"type":"string","pattern":"^[0-9a-f]{64}$"}]},"adopted":{"type":"boolean","description":"The content stands in our own store."},"content":{"type":"string","pattern":"^[0-9a-f]{64}$","description":"SHA-256 of the content, where the key is another."},"stored":{"type":"boolean","description":"The content was copied to epochs/<epoch>/inputs."},"parameters":{"type":"array","maxItems":256,"description":"Values that the item was made of, instead of a file.","items":{"type":"object","additionalProperties":false,"required":["name","value"],"properties":{"name":{"type":"string","pattern":"^[^\\u0000]{1,256}$"},"value":{"type":"string","pattern":"^[^\\u0000]{0,4096}$"}}}},"origin":{"type":"string","pattern":"^[^\\u0000]{1,16384}$","description":"Which file the input is, however its path was spelled: the origin of an input root and the path below it."},"byName":{"type":"boolean","const":true,"description":"The job is of an older format: the name identifies the item, and the origin only locates its file."},"position":{"type":"integer","minimum":1,"maximum":9007199254740991,"description":"Position in the list of the run that named the item last."},"modifiedNs":{"type":"string","pattern":"^-?[0-9]{1,20}$","description":"Modification time of the file, in Unix nanoseconds. Absent when the file was too new for its time to be trusted."},"unhashed":{"type":"boolean","const":true,"description":"The content digest is made from the size and the modification time, not from the bytes."},"finding":{"description":"What the content did to the program that measures coverage.","type":"object","additionalProperties":false,"required":["kind"],"properties":{"kind":{"type":"string","enum":["crash","hang"]},"signal":{"type":"string","pattern":"^SIG[A-Z0-9+-]{1,16}$"}}},"rank":{"type":"integer","minimum":0,"maximum":255,"description":"Items of a lower rank should start first."},"needs":{"description":"Resources of this item, in place of those that the options give to every item.","type":"object","additionalProperties":false,"required":[],"properties":{"cpus":{"type":"number","exclusiveMinimum":0},"memoryBytes":{"type":"integer","minimum":1,"maximum":9007199254740991},"gpus":{"type":"integer","minimum":0,"maximum":65535},"timeoutMs":{"type":"integer","minimum":0,"maximum":9007199254740991}}},"features":{"type":"array","maxItems":16777216,"description":"Coverage features of the item. They enter the features of its shard together with it.","items":{"type":"integer","minimum":0,"maximum":9007199254740991}}}},{"description":"done, failed or withdrawn -> pending: the item is run again, with all its attempts.","type":"object","additionalProperties":false,"required":["kind","item","token","name","bytes","parent","adopted"],"properties":{"kind":{"const":"again","type":"string"},"item":{"type":"string","pattern":"^[0-9a-f]{64}$","description":"Key of the item."},"name":{"anyOf":[{"type":"null"},{"type":"string","pattern":"^[^\\u0000]{1,4096}$","description":"Path of the input, as it was found."}]},"bytes":{"type":"integer","minimum":0,"maximum":9007199254740991},"parent":{"anyOf":[{"type":"null"},{"type":"string","pattern":"^[0-9a-f]{64}$"}]},"adopted":{"type":"boolean","description":"The content stands in our own store."},"content":{"type":"string","pattern":"^[0-9a-f]{64}$","description":"SHA-256 of the content, where the key is another."},"stored":{"type":"boolean","description":"The content was copied to epochs/<epoch>/inputs."},"parameters":{"type":"array","maxItems":256,"description":"Values that the item was made of, instead of a file.","items":{"type":"object","additionalProperties":false,"required":["name","value"],"properties":{"name":{"type":"string","pattern":"^[^\\u0000]{1,256}$"},"value":{"type":"string","pattern":"^[^\\u0000]{0,4096}$"}}}},"token":{"type":"integer","minimum":0,"maximum":9007199254740991,"description":"Number of grants of this item so far: it only grows."},"origin":{"type":"string","pattern":"^[^\\u0000]{1,16384}$","description":"Which file the input is, however its path was spelled: the origin of an input root and the path below it."},"byName":{"type":"boolean","const":true,"description":"The job is of an older format: the name identifies the item, and the origin only locates its file."},"position":{"type":"integer","minimum":1,"maximum":9007199254740991,"description":"Position in the list of the run that named the item last."},"modifiedNs":{"type":"string","pattern":"^-?[0-9]{1,20}$","description":"Modification time of the file, in Unix nanoseconds. Absent when the file was too new for its time to be trusted."},"unhashed":{"type":"boolean","const":true,"description":"The content digest is made from the size and the modification time, not from the bytes."},"finding":{"description":"What the content did to the program that measures coverage.","type":"object","additionalProperties":false,"required":["kind"],"properties":{"kind":{"type":"string","enum":["crash","hang"]},"signal":{"type":"string","pattern":"^SIG[A-Z0-9+-]{1,16}$"}}},"rank":{"type":"integer","minimum":0,"maximum":255,"description":"Items of a lower rank should start first."},"needs":{"description":"Resources of this item, in place of those that the options give to every item.","type":"object","additionalProperties":false,"required":[],"properties":{"cpus":{"type":"number","exclusiveMinimum":0},"memoryBytes":{"type":"integer","minimum":1,"maximum":9007199254740991},"gpus":{"type":"integer","minimum":0,"maximum":65535},"timeoutMs":{"type":"integer","minimum":0,"maximum":9007199254740991}}}}},{"description":"leased or failed -> withdrawn: its input has another content now.","type":"object","additionalProperties":false,"required":["kind","item","token"],"properties":{"kind":{"const":"withdraw","type":"string"},"item":{"type":"string","pattern":"^[0-9a-f]{64}$","description":"Key of the item."},"token":{"type":"integer","minimum":0,"maximum":9007199254740991,"description":"Number of grants of this item so far: it only grows."}}},{"description":"leased -> pending, for a member that sees the input; failed when no member does.","type":"object","additionalProperties":false,"required":["kind","item","token","reason"],"properties":{"kind":{"const":"miss","type":"string"},"item":{"type":"string","pattern":"^[0-9a-f]{64}$","description":"Key of the item."},"token":{"type":"integer","minimum":1,"maximum":9007199254740991,"description":"Number of grants of this item so far: it only grows."},"reason":{"type":"string","pattern":"^[^\\u0000]{0,512}$","description":"For people."},"setAside":{"type":"boolean","const":true,"description":"The input belongs to a directory that this master does not name: when no member sees it, the item leaves the selection and does not fail."}}},{"description":"leased -> pending, or failed when final.","type":"object","additionalProperties":false,"required":["kind","item","token","reason","limit","final"],"properties":{"kind":{"const":"fail","type":"string"},"item":{"type":"string","pattern":"^[0-9a-f]{64}$","description":"Key of the item."},"token":{"type":"integer","minimum":1,"maximum":9007199254740991,"description":"Number of grants of this item so far: it only grows."},"reason":{"type":"string","pattern":"^[^\\u0000]{0,512}$","description":"For people."},"limit":{"type":"integer","minimum":1,"maximum":9007199254740991,"description":"Attempts allowed by the writer."},"final":{"type":"boolean","description":"Exactly when attempts have reached the limit."},"said":{"type":"string","pattern":"^[^\\u0000]{1,200}$","description":"Last line that the command wrote on standard error."},"result":{"description":"How the attempt ended.","type":"object","additionalProperties":false,"required":["exitStatus","signal","durationMs","stdout","stderr"],"properties":{"exitStatus":{"anyOf":[{"type":"null"},{"type":"integer","minimum":0,"maximum":255}]},"signal":{"anyOf":[{"type":"null"},{"type":"string","pattern":"^SIG[A-Z0-9+-]{1,16}$"}]},"durationMs":{"type":"integer","minimum":0,"maximum":9007199254740991},"stdout":{"type":"object","additionalProperties":false,"required":["bytes","sha256"],"properties":{"bytes":{"type":"integer","minimum":0,"maximum":9007199254740991},"sha256":{"type":"string","pattern":"^[0-9a-f]{64}$"}}},"stderr":{"type":"object","additionalProperties":false,"required":["bytes","sha256"],"properties":{"bytes":{"type":"integer","minimum":0,"maximum":9007199254740991},"sha256":{"type":"string","pattern":"^[0-9a-f]{64}$"}}},"timedOut":{"type":"boolean"},"finding":{"type":"string","enum":["crash"],"description":"What the command found out about its input by the way it ended."},"startedAt":{"type":"integer","minimum":0,"maximum":9007199254740991,"description":"Unix milliseconds, by the clock of its host."},"host":{"type":"string","pattern":"^[^\\u0000]{1,128}$"},"worker":{"type":"integer","minimum":1,"maximum":65535},"attempts":{"type":"integer","minimum":1,"maximum":9007199254740991,"description":"Attempts at the item, this one included."},"name":{"type":"string","pattern":"^[^\\u0000]{1,4096}$","description":"Of the item."},"content":{"type":"string","pattern":"^[0-9a-f]{64}$","description":"SHA-256 of the content, where the key is another."},"parameters":{"type":"array","maxItems":256,"description":"Values that the item was made of, instead of a file.","items":{"type":"object","additionalProperties":false,"required":["name","value"],"properties":{"name":{"type":"string","pattern":"^[^\\u0000]{1,256}$"},"value":{"type":"string","pattern":"^[^\\u0000]{0,4096}$"}}}},"origin":{"type":"string","pattern":"^[^\\u0000]{1,16384}$","description":"Which file the input is, however its path was spelled: the origin of an input root and the path below it."},"leftoversKilled":{"type":"boolean","const":true,"description":"Processes that the command left behind still held its output and were killed."},"usage":{"description":"Measured use of resources; a key is absent where it cannot be measured.","type":"object","additionalProperties":false,"required":[],"properties":{"cpuMs":{"type":"integer","minimum":0,"maximum":9007199254740991},"peakMemoryBytes":{"type":"integer","minimum":0,"maximum":9007199254740991}}}}}}},{"description":"leased -> pending; the grant does not count as an attempt.","type":"object","additionalProperties":false,"required":["kind","item","token"],"properties":{"kind":{"const":"release","type":"string"},"item":{"type":"string","pattern":"^[0-9a-f]{64}$","description":"Key of the item."},"token":{"type":"integer","minimum":1,"maximum":9007199254740991,"description":"Number of grants of this item so far: it only grows."}}},{"description":"leased -> pending, taken back by whoever may write to the directory; the grant does not count as an attempt. Alone in its transaction, its writer need be no member.","type":"object","additionalProperties":false,"required":["kind","item","token"],"properties":{"kind":{"const":"revoke","type":"string"},"item":{"type":"string","pattern":"^[0-9a-f]{64}$","description":"Key of the item."},"token":{"type":"integer","minimum":1,"maximum":9007199254740991,"description":"Number of grants of this item so far: it only grows."}}},{"description":"Takes a known item into the selection of the shard. Its phase stays.","type":"object","additionalProperties":false,"required":["kind","item"],"properties":{"kind":{"const":"select","type":"string"},"item":{"type":"string","pattern":"^[0-9a-f]{64}$","description":"Key of the item."},"input":{"description":"Replaces what is known of the input.","type":"object","additionalProperties":false,"required":["name","bytes","parent","adopted"],"properties":{"name":{"anyOf":[{"type":"null"},{"type":"string","pattern":"^[^\\u0000]{1,4096}$","description":"Path of the input, as it was found."}]},"bytes":{"type":"integer","minimum":0,"maximum":9007199254740991},"parent":{"anyOf":[{"type":"null"},{"type":"string","pattern":"^[0-9a-f]{64}$"}]},"adopted":{"type":"boolean","description":"The content stands in our own store."},"content":{"type":"string","pattern":"^[0-9a-f]{64}$","description":"SHA-256 of the content, where the key is another."},"stored":{"type":"boolean","description":"The content was copied to epochs/<epoch>/inputs."},"parameters":{"type":"array","maxItems":256,"description":"Values that the item was made of, instead of a file.","items":{"type":"object","additionalProperties":false,"required":["name","value"],"properties":{"name":{"type":"string","pattern":"^[^\\u0000]{1,256}$"},"value":{"type":"string","pattern":"^[^\\u0000]{0,4096}$"}}}},"origin":{"type":"string","pattern":"^[^\\u0000]{1,16384}$","description":"Which file the input is, however its path was spelled: the origin of an input root and the path below it."},"byName":{"type":"boolean","const":true,"description":"The job is of an older format: the name identifies the item, and the origin only locates its file."},"position":{"type":"integer","minimum":1,"maximum":9007199254740991,"description":"Position in the list of the run that named the item last."},"modifiedNs":{"type":"string","pattern":"^-?[0-9]{1,20}$","description":"Modification time of the file, in Unix nanoseconds. Absent when the file was too new for its time to be trusted."},"unhashed":{"type":"boolean","const":true,"description":"The content digest is made from the size and the modification time, not from the bytes."},"finding":{"description":"What the content did to the program that measures coverage.","type":"object","additionalProperties":false,"required":["kind"],"properties":{"kind":{"type":"string","enum":["crash","hang"]},"signal":{"type":"string","pattern":"^SIG[A-Z0-9+-]{1,16}$"}}},"rank":{"type":"integer","minimum":0,"maximum":255,"description":"Items of a lower rank should start first."},"needs":{"description":"Resources of this item, in place of those that the options give to every item.","type":"object","additionalProperties":false,"required":[],"properties":{"cpus":{"type":"number","exclusiveMinimum":0},"memoryBytes":{"type":"integer","minimum":1,"maximum":9007199254740991},"gpus":{"type":"integer","minimum":0,"maximum":65535},"timeoutMs":{"type":"integer","minimum":0,"maximum":9007199254740991}}}}}}},{"description":"A watched file has a newer content than this item. A failure of the item no longer counts.","type":"object","additionalProperties":false,"required":["kind","item"],"properties":{"kind":{"const":"supersede","type":"string"},"item":{"type":"string","pattern":"^[0-9a-f]{64}$","description":"Key of the item."}}},{"description":"pending or leased -> failed, on request. It uses a token, so that the holder of a lease is refused.","type":"object","additionalProperties":false,"required":["kind","item","token","reason"],"properties":{"kind":{"const":"cancel","type":"string"},"item":{"type":"string","pattern":"^[0-9a-f]{64}$","description":"Key of the item."},"token":{"type":"integer","minimum":0,"maximum":9007199254740991,"description":"Number of grants of this item so far: it only grows."},"reason":{"type":"string","pattern":"^[^\\u0000]{0,512}$","description":"For people."}}},{"description":"First operation of the first transaction of a newer view: expires every lease of a non-member.","type":"object","additionalProperties":false,"required":["kind","members"],"properties":{"kind":{"const":"view","type":"string"},"members":{"type":"array","maxItems":4096,"items":{"type":"string","pattern":"^[0-9a-f]{32}$"}},"lone":{"type":"boolean","const":true,"description":"An item that was lost twice with its master runs alone; a loss is an attempt only while it ran alone. Left out: each loss is one."},"selection":{"type":"integer","minimum":1,"maximum":2147483647,"description":"A higher number than that of the shard begins a new selection, which holds no item yet."}}},{"description":"Last operation: the transactions that follow stand in this directory.","type":"object","additionalProperties":false,"required":["kind","segment"],"properties":{"kind":{"const":"roll","type":"string"},"segment":{"type":"string","pattern":"^[1-9][0-9]{0,15}-[0-9a-f]{32}$","description":"Number of its first transaction, and 16 random bytes: no name is used twice."}}}]}},"digest":{"type":"string","pattern":"^[0-9a-f]{64}$"}}};
 const func0 = Object.prototype.hasOwnProperty;
 const pattern4 = new RegExp("^[0-9a-f]{64}$", "u");
 const pattern5 = new RegExp("^([0-9a-f]{64})?$", "u");
@@ -386,13 +620,15 @@ const pattern13 = new RegExp("^[^\\u0000]{1,128}$", "u");
 const pattern14 = new RegExp("^[^\\u0000]{1,4096}$", "u");
 const pattern16 = new RegExp("^[^\\u0000]{1,256}$", "u");
 const pattern17 = new RegExp("^[^\\u0000]{0,4096}$", "u");
-const pattern20 = new RegExp("^\\{[^\\n\\u0000]+\\}$", "u");
-const pattern44 = new RegExp("^[^\\u0000]{0,512}$", "u");
-const pattern47 = new RegExp("^[^\\u0000]{1,200}$", "u");
-const pattern59 = new RegExp("^[1-9][0-9]{0,15}-[0-9a-f]{32}$", "u");
+const pattern18 = new RegExp("^[^\\u0000]{1,16384}$", "u");
+const pattern21 = new RegExp("^\\{[^\\n\\u0000]+\\}$", "u");
+const pattern39 = new RegExp("^-?[0-9]{1,20}$", "u");
+const pattern52 = new RegExp("^[^\\u0000]{0,512}$", "u");
+const pattern55 = new RegExp("^[^\\u0000]{1,200}$", "u");
+const pattern80 = new RegExp("^[1-9][0-9]{0,15}-[0-9a-f]{32}$", "u");
 
 function validate20(data, {instancePath="", parentData, parentDataProperty, rootData=data, dynamicAnchors={}}={}){
-/*# sourceURL="flockstep-transaction-v5" */;
+/*# sourceURL="flockstep-transaction-v6" */;
 let vErrors = null;
 let errors = 0;
 const evaluated0 = validate20.evaluated;
@@ -426,7 +662,7 @@ if(typeof data0 !== "string"){
 validate20.errors = [{instancePath:instancePath+"/schema",schemaPath:"#/properties/schema/type",keyword:"type",params:{type: "string"},message:"must be string"}];
 return false;
 }
-if(!(((((data0 === "flockstep-transaction-v1") || (data0 === "flockstep-transaction-v2")) || (data0 === "flockstep-transaction-v3")) || (data0 === "flockstep-transaction-v4")) || (data0 === "flockstep-transaction-v5"))){
+if(!((((((data0 === "flockstep-transaction-v1") || (data0 === "flockstep-transaction-v2")) || (data0 === "flockstep-transaction-v3")) || (data0 === "flockstep-transaction-v4")) || (data0 === "flockstep-transaction-v5")) || (data0 === "flockstep-transaction-v6"))){
 validate20.errors = [{instancePath:instancePath+"/schema",schemaPath:"#/properties/schema/enum",keyword:"enum",params:{allowedValues: schema31.properties.schema.enum},message:"must be equal to one of the allowed values"}];
 return false;
 }
@@ -1475,6 +1711,128 @@ var valid7 = _errs90 === errors;
 else {
 var valid7 = true;
 }
+if(valid7){
+if(data17.origin !== undefined && func0.call(data17, "origin")){
+let data39 = data17.origin;
+const _errs99 = errors;
+if(errors === _errs99){
+if(typeof data39 === "string"){
+if(!pattern18.test(data39)){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result/origin",schemaPath:"#/properties/operations/items/oneOf/1/properties/result/properties/origin/pattern",keyword:"pattern",params:{pattern: "^[^\\u0000]{1,16384}$"},message:"must match pattern \""+"^[^\\u0000]{1,16384}$"+"\""}];
+return false;
+}
+}
+else {
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result/origin",schemaPath:"#/properties/operations/items/oneOf/1/properties/result/properties/origin/type",keyword:"type",params:{type: "string"},message:"must be string"}];
+return false;
+}
+}
+var valid7 = _errs99 === errors;
+}
+else {
+var valid7 = true;
+}
+if(valid7){
+if(data17.leftoversKilled !== undefined && func0.call(data17, "leftoversKilled")){
+let data40 = data17.leftoversKilled;
+const _errs101 = errors;
+if(typeof data40 !== "boolean"){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result/leftoversKilled",schemaPath:"#/properties/operations/items/oneOf/1/properties/result/properties/leftoversKilled/type",keyword:"type",params:{type: "boolean"},message:"must be boolean"}];
+return false;
+}
+if(true !== data40){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result/leftoversKilled",schemaPath:"#/properties/operations/items/oneOf/1/properties/result/properties/leftoversKilled/const",keyword:"const",params:{allowedValue: true},message:"must be equal to constant"}];
+return false;
+}
+var valid7 = _errs101 === errors;
+}
+else {
+var valid7 = true;
+}
+if(valid7){
+if(data17.usage !== undefined && func0.call(data17, "usage")){
+let data41 = data17.usage;
+const _errs103 = errors;
+if(errors === _errs103){
+if(data41 && typeof data41 == "object" && !Array.isArray(data41)){
+const _errs105 = errors;
+for(const key7 of Object.keys(data41)){
+if(!((key7 === "cpuMs") || (key7 === "peakMemoryBytes"))){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result/usage",schemaPath:"#/properties/operations/items/oneOf/1/properties/result/properties/usage/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key7},message:"must NOT have additional properties"}];
+return false;
+break;
+}
+}
+if(_errs105 === errors){
+if(data41.cpuMs !== undefined && func0.call(data41, "cpuMs")){
+let data42 = data41.cpuMs;
+const _errs106 = errors;
+if(!(((typeof data42 == "number") && (!(data42 % 1) && !isNaN(data42))) && (isFinite(data42)))){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result/usage/cpuMs",schemaPath:"#/properties/operations/items/oneOf/1/properties/result/properties/usage/properties/cpuMs/type",keyword:"type",params:{type: "integer"},message:"must be integer"}];
+return false;
+}
+if(errors === _errs106){
+if((typeof data42 == "number") && (isFinite(data42))){
+if(data42 > 9007199254740991 || isNaN(data42)){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result/usage/cpuMs",schemaPath:"#/properties/operations/items/oneOf/1/properties/result/properties/usage/properties/cpuMs/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"}];
+return false;
+}
+else {
+if(data42 < 0 || isNaN(data42)){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result/usage/cpuMs",schemaPath:"#/properties/operations/items/oneOf/1/properties/result/properties/usage/properties/cpuMs/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"}];
+return false;
+}
+}
+}
+}
+var valid14 = _errs106 === errors;
+}
+else {
+var valid14 = true;
+}
+if(valid14){
+if(data41.peakMemoryBytes !== undefined && func0.call(data41, "peakMemoryBytes")){
+let data43 = data41.peakMemoryBytes;
+const _errs108 = errors;
+if(!(((typeof data43 == "number") && (!(data43 % 1) && !isNaN(data43))) && (isFinite(data43)))){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result/usage/peakMemoryBytes",schemaPath:"#/properties/operations/items/oneOf/1/properties/result/properties/usage/properties/peakMemoryBytes/type",keyword:"type",params:{type: "integer"},message:"must be integer"}];
+return false;
+}
+if(errors === _errs108){
+if((typeof data43 == "number") && (isFinite(data43))){
+if(data43 > 9007199254740991 || isNaN(data43)){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result/usage/peakMemoryBytes",schemaPath:"#/properties/operations/items/oneOf/1/properties/result/properties/usage/properties/peakMemoryBytes/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"}];
+return false;
+}
+else {
+if(data43 < 0 || isNaN(data43)){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result/usage/peakMemoryBytes",schemaPath:"#/properties/operations/items/oneOf/1/properties/result/properties/usage/properties/peakMemoryBytes/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"}];
+return false;
+}
+}
+}
+}
+var valid14 = _errs108 === errors;
+}
+else {
+var valid14 = true;
+}
+}
+}
+}
+else {
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result/usage",schemaPath:"#/properties/operations/items/oneOf/1/properties/result/properties/usage/type",keyword:"type",params:{type: "object"},message:"must be object"}];
+return false;
+}
+}
+var valid7 = _errs103 === errors;
+}
+else {
+var valid7 = true;
+}
+}
+}
+}
 }
 }
 }
@@ -1517,8 +1875,8 @@ props0 = true;
 }
 }
 else if(tag0 === "commit"){
-const _errs99 = errors;
-if(errors === _errs99){
+const _errs110 = errors;
+if(errors === _errs110){
 if(data9 && typeof data9 == "object" && !Array.isArray(data9)){
 let missing7;
 if((((((data9.kind === undefined) || (!(func0.call(data9, "kind")))) && (missing7 = "kind")) || (((data9.item === undefined) || (!(func0.call(data9, "item")))) && (missing7 = "item"))) || (((data9.token === undefined) || (!(func0.call(data9, "token")))) && (missing7 = "token"))) || (((data9.record === undefined) || (!(func0.call(data9, "record")))) && (missing7 = "record"))){
@@ -1526,38 +1884,38 @@ validate20.errors = [{instancePath:instancePath+"/operations/" + i0,schemaPath:"
 return false;
 }
 else {
-const _errs101 = errors;
-for(const key7 of Object.keys(data9)){
-if(!((((((key7 === "kind") || (key7 === "item")) || (key7 === "token")) || (key7 === "record")) || (key7 === "sealed")) || (key7 === "result"))){
-validate20.errors = [{instancePath:instancePath+"/operations/" + i0,schemaPath:"#/properties/operations/items/oneOf/2/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key7},message:"must NOT have additional properties"}];
+const _errs112 = errors;
+for(const key8 of Object.keys(data9)){
+if(!((((((key8 === "kind") || (key8 === "item")) || (key8 === "token")) || (key8 === "record")) || (key8 === "sealed")) || (key8 === "result"))){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0,schemaPath:"#/properties/operations/items/oneOf/2/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key8},message:"must NOT have additional properties"}];
 return false;
 break;
 }
 }
-if(_errs101 === errors){
+if(_errs112 === errors){
 if(data9.kind !== undefined && func0.call(data9, "kind")){
-let data39 = data9.kind;
-const _errs102 = errors;
-if(typeof data39 !== "string"){
+let data44 = data9.kind;
+const _errs113 = errors;
+if(typeof data44 !== "string"){
 validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/kind",schemaPath:"#/properties/operations/items/oneOf/2/properties/kind/type",keyword:"type",params:{type: "string"},message:"must be string"}];
 return false;
 }
-if("commit" !== data39){
+if("commit" !== data44){
 validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/kind",schemaPath:"#/properties/operations/items/oneOf/2/properties/kind/const",keyword:"const",params:{allowedValue: "commit"},message:"must be equal to constant"}];
 return false;
 }
-var valid15 = _errs102 === errors;
+var valid16 = _errs113 === errors;
 }
 else {
-var valid15 = true;
+var valid16 = true;
 }
-if(valid15){
+if(valid16){
 if(data9.item !== undefined && func0.call(data9, "item")){
-let data40 = data9.item;
-const _errs104 = errors;
-if(errors === _errs104){
-if(typeof data40 === "string"){
-if(!pattern4.test(data40)){
+let data45 = data9.item;
+const _errs115 = errors;
+if(errors === _errs115){
+if(typeof data45 === "string"){
+if(!pattern4.test(data45)){
 validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/item",schemaPath:"#/properties/operations/items/oneOf/2/properties/item/pattern",keyword:"pattern",params:{pattern: "^[0-9a-f]{64}$"},message:"must match pattern \""+"^[0-9a-f]{64}$"+"\""}];
 return false;
 }
@@ -1567,45 +1925,45 @@ validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/item",sche
 return false;
 }
 }
-var valid15 = _errs104 === errors;
+var valid16 = _errs115 === errors;
 }
 else {
-var valid15 = true;
+var valid16 = true;
 }
-if(valid15){
+if(valid16){
 if(data9.token !== undefined && func0.call(data9, "token")){
-let data41 = data9.token;
-const _errs106 = errors;
-if(!(((typeof data41 == "number") && (!(data41 % 1) && !isNaN(data41))) && (isFinite(data41)))){
+let data46 = data9.token;
+const _errs117 = errors;
+if(!(((typeof data46 == "number") && (!(data46 % 1) && !isNaN(data46))) && (isFinite(data46)))){
 validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/token",schemaPath:"#/properties/operations/items/oneOf/2/properties/token/type",keyword:"type",params:{type: "integer"},message:"must be integer"}];
 return false;
 }
-if(errors === _errs106){
-if((typeof data41 == "number") && (isFinite(data41))){
-if(data41 > 9007199254740991 || isNaN(data41)){
+if(errors === _errs117){
+if((typeof data46 == "number") && (isFinite(data46))){
+if(data46 > 9007199254740991 || isNaN(data46)){
 validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/token",schemaPath:"#/properties/operations/items/oneOf/2/properties/token/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"}];
 return false;
 }
 else {
-if(data41 < 1 || isNaN(data41)){
+if(data46 < 1 || isNaN(data46)){
 validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/token",schemaPath:"#/properties/operations/items/oneOf/2/properties/token/minimum",keyword:"minimum",params:{comparison: ">=", limit: 1},message:"must be >= 1"}];
 return false;
 }
 }
 }
 }
-var valid15 = _errs106 === errors;
+var valid16 = _errs117 === errors;
 }
 else {
-var valid15 = true;
+var valid16 = true;
 }
-if(valid15){
+if(valid16){
 if(data9.record !== undefined && func0.call(data9, "record")){
-let data42 = data9.record;
-const _errs108 = errors;
-if(errors === _errs108){
-if(typeof data42 === "string"){
-if(!pattern4.test(data42)){
+let data47 = data9.record;
+const _errs119 = errors;
+if(errors === _errs119){
+if(typeof data47 === "string"){
+if(!pattern4.test(data47)){
 validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/record",schemaPath:"#/properties/operations/items/oneOf/2/properties/record/pattern",keyword:"pattern",params:{pattern: "^[0-9a-f]{64}$"},message:"must match pattern \""+"^[0-9a-f]{64}$"+"\""}];
 return false;
 }
@@ -1615,18 +1973,18 @@ validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/record",sc
 return false;
 }
 }
-var valid15 = _errs108 === errors;
+var valid16 = _errs119 === errors;
 }
 else {
-var valid15 = true;
+var valid16 = true;
 }
-if(valid15){
+if(valid16){
 if(data9.sealed !== undefined && func0.call(data9, "sealed")){
-let data43 = data9.sealed;
-const _errs110 = errors;
-if(errors === _errs110){
-if(typeof data43 === "string"){
-if(!pattern20.test(data43)){
+let data48 = data9.sealed;
+const _errs121 = errors;
+if(errors === _errs121){
+if(typeof data48 === "string"){
+if(!pattern21.test(data48)){
 validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/sealed",schemaPath:"#/properties/operations/items/oneOf/2/properties/sealed/pattern",keyword:"pattern",params:{pattern: "^\\{[^\\n\\u0000]+\\}$"},message:"must match pattern \""+"^\\{[^\\n\\u0000]+\\}$"+"\""}];
 return false;
 }
@@ -1636,39 +1994,39 @@ validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/sealed",sc
 return false;
 }
 }
-var valid15 = _errs110 === errors;
+var valid16 = _errs121 === errors;
 }
 else {
-var valid15 = true;
+var valid16 = true;
 }
-if(valid15){
+if(valid16){
 if(data9.result !== undefined && func0.call(data9, "result")){
-let data44 = data9.result;
-const _errs112 = errors;
-if(errors === _errs112){
-if(data44 && typeof data44 == "object" && !Array.isArray(data44)){
+let data49 = data9.result;
+const _errs123 = errors;
+if(errors === _errs123){
+if(data49 && typeof data49 == "object" && !Array.isArray(data49)){
 let missing8;
-if(((((((data44.exitStatus === undefined) || (!(func0.call(data44, "exitStatus")))) && (missing8 = "exitStatus")) || (((data44.signal === undefined) || (!(func0.call(data44, "signal")))) && (missing8 = "signal"))) || (((data44.durationMs === undefined) || (!(func0.call(data44, "durationMs")))) && (missing8 = "durationMs"))) || (((data44.stdout === undefined) || (!(func0.call(data44, "stdout")))) && (missing8 = "stdout"))) || (((data44.stderr === undefined) || (!(func0.call(data44, "stderr")))) && (missing8 = "stderr"))){
+if(((((((data49.exitStatus === undefined) || (!(func0.call(data49, "exitStatus")))) && (missing8 = "exitStatus")) || (((data49.signal === undefined) || (!(func0.call(data49, "signal")))) && (missing8 = "signal"))) || (((data49.durationMs === undefined) || (!(func0.call(data49, "durationMs")))) && (missing8 = "durationMs"))) || (((data49.stdout === undefined) || (!(func0.call(data49, "stdout")))) && (missing8 = "stdout"))) || (((data49.stderr === undefined) || (!(func0.call(data49, "stderr")))) && (missing8 = "stderr"))){
 validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result",schemaPath:"#/properties/operations/items/oneOf/2/properties/result/required",keyword:"required",params:{missingProperty: missing8},message:"must have required property '"+missing8+"'"}];
 return false;
 }
 else {
-const _errs114 = errors;
-for(const key8 of Object.keys(data44)){
-if(!(func0.call(schema31.properties.operations.items.oneOf[2].properties.result.properties, key8))){
-validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result",schemaPath:"#/properties/operations/items/oneOf/2/properties/result/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key8},message:"must NOT have additional properties"}];
+const _errs125 = errors;
+for(const key9 of Object.keys(data49)){
+if(!(func0.call(schema31.properties.operations.items.oneOf[2].properties.result.properties, key9))){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result",schemaPath:"#/properties/operations/items/oneOf/2/properties/result/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key9},message:"must NOT have additional properties"}];
 return false;
 break;
 }
 }
-if(_errs114 === errors){
-if(data44.exitStatus !== undefined && func0.call(data44, "exitStatus")){
-let data45 = data44.exitStatus;
-const _errs115 = errors;
-const _errs116 = errors;
-let valid17 = false;
-const _errs117 = errors;
-if(data45 !== null){
+if(_errs125 === errors){
+if(data49.exitStatus !== undefined && func0.call(data49, "exitStatus")){
+let data50 = data49.exitStatus;
+const _errs126 = errors;
+const _errs127 = errors;
+let valid18 = false;
+const _errs128 = errors;
+if(data50 !== null){
 const err9 = {instancePath:instancePath+"/operations/" + i0+"/result/exitStatus",schemaPath:"#/properties/operations/items/oneOf/2/properties/result/properties/exitStatus/anyOf/0/type",keyword:"type",params:{type: "null"},message:"must be null"};
 if(vErrors === null){
 vErrors = [err9];
@@ -1678,10 +2036,10 @@ vErrors.push(err9);
 }
 errors++;
 }
-var _valid2 = _errs117 === errors;
-valid17 = valid17 || _valid2;
-const _errs119 = errors;
-if(!(((typeof data45 == "number") && (!(data45 % 1) && !isNaN(data45))) && (isFinite(data45)))){
+var _valid2 = _errs128 === errors;
+valid18 = valid18 || _valid2;
+const _errs130 = errors;
+if(!(((typeof data50 == "number") && (!(data50 % 1) && !isNaN(data50))) && (isFinite(data50)))){
 const err10 = {instancePath:instancePath+"/operations/" + i0+"/result/exitStatus",schemaPath:"#/properties/operations/items/oneOf/2/properties/result/properties/exitStatus/anyOf/1/type",keyword:"type",params:{type: "integer"},message:"must be integer"};
 if(vErrors === null){
 vErrors = [err10];
@@ -1691,9 +2049,9 @@ vErrors.push(err10);
 }
 errors++;
 }
-if(errors === _errs119){
-if((typeof data45 == "number") && (isFinite(data45))){
-if(data45 > 255 || isNaN(data45)){
+if(errors === _errs130){
+if((typeof data50 == "number") && (isFinite(data50))){
+if(data50 > 255 || isNaN(data50)){
 const err11 = {instancePath:instancePath+"/operations/" + i0+"/result/exitStatus",schemaPath:"#/properties/operations/items/oneOf/2/properties/result/properties/exitStatus/anyOf/1/maximum",keyword:"maximum",params:{comparison: "<=", limit: 255},message:"must be <= 255"};
 if(vErrors === null){
 vErrors = [err11];
@@ -1704,7 +2062,7 @@ vErrors.push(err11);
 errors++;
 }
 else {
-if(data45 < 0 || isNaN(data45)){
+if(data50 < 0 || isNaN(data50)){
 const err12 = {instancePath:instancePath+"/operations/" + i0+"/result/exitStatus",schemaPath:"#/properties/operations/items/oneOf/2/properties/result/properties/exitStatus/anyOf/1/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"};
 if(vErrors === null){
 vErrors = [err12];
@@ -1717,9 +2075,9 @@ errors++;
 }
 }
 }
-var _valid2 = _errs119 === errors;
-valid17 = valid17 || _valid2;
-if(!valid17){
+var _valid2 = _errs130 === errors;
+valid18 = valid18 || _valid2;
+if(!valid18){
 const err13 = {instancePath:instancePath+"/operations/" + i0+"/result/exitStatus",schemaPath:"#/properties/operations/items/oneOf/2/properties/result/properties/exitStatus/anyOf",keyword:"anyOf",params:{},message:"must match a schema in anyOf"};
 if(vErrors === null){
 vErrors = [err13];
@@ -1732,29 +2090,29 @@ validate20.errors = vErrors;
 return false;
 }
 else {
-errors = _errs116;
+errors = _errs127;
 if(vErrors !== null){
-if(_errs116){
-vErrors.length = _errs116;
+if(_errs127){
+vErrors.length = _errs127;
 }
 else {
 vErrors = null;
 }
 }
 }
-var valid16 = _errs115 === errors;
+var valid17 = _errs126 === errors;
 }
 else {
-var valid16 = true;
+var valid17 = true;
 }
-if(valid16){
-if(data44.signal !== undefined && func0.call(data44, "signal")){
-let data46 = data44.signal;
-const _errs121 = errors;
-const _errs122 = errors;
-let valid18 = false;
-const _errs123 = errors;
-if(data46 !== null){
+if(valid17){
+if(data49.signal !== undefined && func0.call(data49, "signal")){
+let data51 = data49.signal;
+const _errs132 = errors;
+const _errs133 = errors;
+let valid19 = false;
+const _errs134 = errors;
+if(data51 !== null){
 const err14 = {instancePath:instancePath+"/operations/" + i0+"/result/signal",schemaPath:"#/properties/operations/items/oneOf/2/properties/result/properties/signal/anyOf/0/type",keyword:"type",params:{type: "null"},message:"must be null"};
 if(vErrors === null){
 vErrors = [err14];
@@ -1764,12 +2122,12 @@ vErrors.push(err14);
 }
 errors++;
 }
-var _valid3 = _errs123 === errors;
-valid18 = valid18 || _valid3;
-const _errs125 = errors;
-if(errors === _errs125){
-if(typeof data46 === "string"){
-if(!pattern10.test(data46)){
+var _valid3 = _errs134 === errors;
+valid19 = valid19 || _valid3;
+const _errs136 = errors;
+if(errors === _errs136){
+if(typeof data51 === "string"){
+if(!pattern10.test(data51)){
 const err15 = {instancePath:instancePath+"/operations/" + i0+"/result/signal",schemaPath:"#/properties/operations/items/oneOf/2/properties/result/properties/signal/anyOf/1/pattern",keyword:"pattern",params:{pattern: "^SIG[A-Z0-9+-]{1,16}$"},message:"must match pattern \""+"^SIG[A-Z0-9+-]{1,16}$"+"\""};
 if(vErrors === null){
 vErrors = [err15];
@@ -1791,9 +2149,9 @@ vErrors.push(err16);
 errors++;
 }
 }
-var _valid3 = _errs125 === errors;
-valid18 = valid18 || _valid3;
-if(!valid18){
+var _valid3 = _errs136 === errors;
+valid19 = valid19 || _valid3;
+if(!valid19){
 const err17 = {instancePath:instancePath+"/operations/" + i0+"/result/signal",schemaPath:"#/properties/operations/items/oneOf/2/properties/result/properties/signal/anyOf",keyword:"anyOf",params:{},message:"must match a schema in anyOf"};
 if(vErrors === null){
 vErrors = [err17];
@@ -1806,102 +2164,102 @@ validate20.errors = vErrors;
 return false;
 }
 else {
-errors = _errs122;
+errors = _errs133;
 if(vErrors !== null){
-if(_errs122){
-vErrors.length = _errs122;
+if(_errs133){
+vErrors.length = _errs133;
 }
 else {
 vErrors = null;
 }
 }
 }
-var valid16 = _errs121 === errors;
+var valid17 = _errs132 === errors;
 }
 else {
-var valid16 = true;
+var valid17 = true;
 }
-if(valid16){
-if(data44.durationMs !== undefined && func0.call(data44, "durationMs")){
-let data47 = data44.durationMs;
-const _errs127 = errors;
-if(!(((typeof data47 == "number") && (!(data47 % 1) && !isNaN(data47))) && (isFinite(data47)))){
+if(valid17){
+if(data49.durationMs !== undefined && func0.call(data49, "durationMs")){
+let data52 = data49.durationMs;
+const _errs138 = errors;
+if(!(((typeof data52 == "number") && (!(data52 % 1) && !isNaN(data52))) && (isFinite(data52)))){
 validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result/durationMs",schemaPath:"#/properties/operations/items/oneOf/2/properties/result/properties/durationMs/type",keyword:"type",params:{type: "integer"},message:"must be integer"}];
 return false;
 }
-if(errors === _errs127){
-if((typeof data47 == "number") && (isFinite(data47))){
-if(data47 > 9007199254740991 || isNaN(data47)){
+if(errors === _errs138){
+if((typeof data52 == "number") && (isFinite(data52))){
+if(data52 > 9007199254740991 || isNaN(data52)){
 validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result/durationMs",schemaPath:"#/properties/operations/items/oneOf/2/properties/result/properties/durationMs/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"}];
 return false;
 }
 else {
-if(data47 < 0 || isNaN(data47)){
+if(data52 < 0 || isNaN(data52)){
 validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result/durationMs",schemaPath:"#/properties/operations/items/oneOf/2/properties/result/properties/durationMs/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"}];
 return false;
 }
 }
 }
 }
-var valid16 = _errs127 === errors;
+var valid17 = _errs138 === errors;
 }
 else {
-var valid16 = true;
+var valid17 = true;
 }
-if(valid16){
-if(data44.stdout !== undefined && func0.call(data44, "stdout")){
-let data48 = data44.stdout;
-const _errs129 = errors;
-if(errors === _errs129){
-if(data48 && typeof data48 == "object" && !Array.isArray(data48)){
+if(valid17){
+if(data49.stdout !== undefined && func0.call(data49, "stdout")){
+let data53 = data49.stdout;
+const _errs140 = errors;
+if(errors === _errs140){
+if(data53 && typeof data53 == "object" && !Array.isArray(data53)){
 let missing9;
-if((((data48.bytes === undefined) || (!(func0.call(data48, "bytes")))) && (missing9 = "bytes")) || (((data48.sha256 === undefined) || (!(func0.call(data48, "sha256")))) && (missing9 = "sha256"))){
+if((((data53.bytes === undefined) || (!(func0.call(data53, "bytes")))) && (missing9 = "bytes")) || (((data53.sha256 === undefined) || (!(func0.call(data53, "sha256")))) && (missing9 = "sha256"))){
 validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result/stdout",schemaPath:"#/properties/operations/items/oneOf/2/properties/result/properties/stdout/required",keyword:"required",params:{missingProperty: missing9},message:"must have required property '"+missing9+"'"}];
 return false;
 }
 else {
-const _errs131 = errors;
-for(const key9 of Object.keys(data48)){
-if(!((key9 === "bytes") || (key9 === "sha256"))){
-validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result/stdout",schemaPath:"#/properties/operations/items/oneOf/2/properties/result/properties/stdout/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key9},message:"must NOT have additional properties"}];
+const _errs142 = errors;
+for(const key10 of Object.keys(data53)){
+if(!((key10 === "bytes") || (key10 === "sha256"))){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result/stdout",schemaPath:"#/properties/operations/items/oneOf/2/properties/result/properties/stdout/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key10},message:"must NOT have additional properties"}];
 return false;
 break;
 }
 }
-if(_errs131 === errors){
-if(data48.bytes !== undefined && func0.call(data48, "bytes")){
-let data49 = data48.bytes;
-const _errs132 = errors;
-if(!(((typeof data49 == "number") && (!(data49 % 1) && !isNaN(data49))) && (isFinite(data49)))){
+if(_errs142 === errors){
+if(data53.bytes !== undefined && func0.call(data53, "bytes")){
+let data54 = data53.bytes;
+const _errs143 = errors;
+if(!(((typeof data54 == "number") && (!(data54 % 1) && !isNaN(data54))) && (isFinite(data54)))){
 validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result/stdout/bytes",schemaPath:"#/properties/operations/items/oneOf/2/properties/result/properties/stdout/properties/bytes/type",keyword:"type",params:{type: "integer"},message:"must be integer"}];
 return false;
 }
-if(errors === _errs132){
-if((typeof data49 == "number") && (isFinite(data49))){
-if(data49 > 9007199254740991 || isNaN(data49)){
+if(errors === _errs143){
+if((typeof data54 == "number") && (isFinite(data54))){
+if(data54 > 9007199254740991 || isNaN(data54)){
 validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result/stdout/bytes",schemaPath:"#/properties/operations/items/oneOf/2/properties/result/properties/stdout/properties/bytes/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"}];
 return false;
 }
 else {
-if(data49 < 0 || isNaN(data49)){
+if(data54 < 0 || isNaN(data54)){
 validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result/stdout/bytes",schemaPath:"#/properties/operations/items/oneOf/2/properties/result/properties/stdout/properties/bytes/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"}];
 return false;
 }
 }
 }
 }
-var valid19 = _errs132 === errors;
+var valid20 = _errs143 === errors;
 }
 else {
-var valid19 = true;
+var valid20 = true;
 }
-if(valid19){
-if(data48.sha256 !== undefined && func0.call(data48, "sha256")){
-let data50 = data48.sha256;
-const _errs134 = errors;
-if(errors === _errs134){
-if(typeof data50 === "string"){
-if(!pattern4.test(data50)){
+if(valid20){
+if(data53.sha256 !== undefined && func0.call(data53, "sha256")){
+let data55 = data53.sha256;
+const _errs145 = errors;
+if(errors === _errs145){
+if(typeof data55 === "string"){
+if(!pattern4.test(data55)){
 validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result/stdout/sha256",schemaPath:"#/properties/operations/items/oneOf/2/properties/result/properties/stdout/properties/sha256/pattern",keyword:"pattern",params:{pattern: "^[0-9a-f]{64}$"},message:"must match pattern \""+"^[0-9a-f]{64}$"+"\""}];
 return false;
 }
@@ -1911,10 +2269,10 @@ validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result/std
 return false;
 }
 }
-var valid19 = _errs134 === errors;
+var valid20 = _errs145 === errors;
 }
 else {
-var valid19 = true;
+var valid20 = true;
 }
 }
 }
@@ -1925,65 +2283,65 @@ validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result/std
 return false;
 }
 }
-var valid16 = _errs129 === errors;
+var valid17 = _errs140 === errors;
 }
 else {
-var valid16 = true;
+var valid17 = true;
 }
-if(valid16){
-if(data44.stderr !== undefined && func0.call(data44, "stderr")){
-let data51 = data44.stderr;
-const _errs136 = errors;
-if(errors === _errs136){
-if(data51 && typeof data51 == "object" && !Array.isArray(data51)){
+if(valid17){
+if(data49.stderr !== undefined && func0.call(data49, "stderr")){
+let data56 = data49.stderr;
+const _errs147 = errors;
+if(errors === _errs147){
+if(data56 && typeof data56 == "object" && !Array.isArray(data56)){
 let missing10;
-if((((data51.bytes === undefined) || (!(func0.call(data51, "bytes")))) && (missing10 = "bytes")) || (((data51.sha256 === undefined) || (!(func0.call(data51, "sha256")))) && (missing10 = "sha256"))){
+if((((data56.bytes === undefined) || (!(func0.call(data56, "bytes")))) && (missing10 = "bytes")) || (((data56.sha256 === undefined) || (!(func0.call(data56, "sha256")))) && (missing10 = "sha256"))){
 validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result/stderr",schemaPath:"#/properties/operations/items/oneOf/2/properties/result/properties/stderr/required",keyword:"required",params:{missingProperty: missing10},message:"must have required property '"+missing10+"'"}];
 return false;
 }
 else {
-const _errs138 = errors;
-for(const key10 of Object.keys(data51)){
-if(!((key10 === "bytes") || (key10 === "sha256"))){
-validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result/stderr",schemaPath:"#/properties/operations/items/oneOf/2/properties/result/properties/stderr/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key10},message:"must NOT have additional properties"}];
+const _errs149 = errors;
+for(const key11 of Object.keys(data56)){
+if(!((key11 === "bytes") || (key11 === "sha256"))){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result/stderr",schemaPath:"#/properties/operations/items/oneOf/2/properties/result/properties/stderr/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key11},message:"must NOT have additional properties"}];
 return false;
 break;
 }
 }
-if(_errs138 === errors){
-if(data51.bytes !== undefined && func0.call(data51, "bytes")){
-let data52 = data51.bytes;
-const _errs139 = errors;
-if(!(((typeof data52 == "number") && (!(data52 % 1) && !isNaN(data52))) && (isFinite(data52)))){
+if(_errs149 === errors){
+if(data56.bytes !== undefined && func0.call(data56, "bytes")){
+let data57 = data56.bytes;
+const _errs150 = errors;
+if(!(((typeof data57 == "number") && (!(data57 % 1) && !isNaN(data57))) && (isFinite(data57)))){
 validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result/stderr/bytes",schemaPath:"#/properties/operations/items/oneOf/2/properties/result/properties/stderr/properties/bytes/type",keyword:"type",params:{type: "integer"},message:"must be integer"}];
 return false;
 }
-if(errors === _errs139){
-if((typeof data52 == "number") && (isFinite(data52))){
-if(data52 > 9007199254740991 || isNaN(data52)){
+if(errors === _errs150){
+if((typeof data57 == "number") && (isFinite(data57))){
+if(data57 > 9007199254740991 || isNaN(data57)){
 validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result/stderr/bytes",schemaPath:"#/properties/operations/items/oneOf/2/properties/result/properties/stderr/properties/bytes/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"}];
 return false;
 }
 else {
-if(data52 < 0 || isNaN(data52)){
+if(data57 < 0 || isNaN(data57)){
 validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result/stderr/bytes",schemaPath:"#/properties/operations/items/oneOf/2/properties/result/properties/stderr/properties/bytes/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"}];
 return false;
 }
 }
 }
 }
-var valid20 = _errs139 === errors;
+var valid21 = _errs150 === errors;
 }
 else {
-var valid20 = true;
+var valid21 = true;
 }
-if(valid20){
-if(data51.sha256 !== undefined && func0.call(data51, "sha256")){
-let data53 = data51.sha256;
-const _errs141 = errors;
-if(errors === _errs141){
-if(typeof data53 === "string"){
-if(!pattern4.test(data53)){
+if(valid21){
+if(data56.sha256 !== undefined && func0.call(data56, "sha256")){
+let data58 = data56.sha256;
+const _errs152 = errors;
+if(errors === _errs152){
+if(typeof data58 === "string"){
+if(!pattern4.test(data58)){
 validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result/stderr/sha256",schemaPath:"#/properties/operations/items/oneOf/2/properties/result/properties/stderr/properties/sha256/pattern",keyword:"pattern",params:{pattern: "^[0-9a-f]{64}$"},message:"must match pattern \""+"^[0-9a-f]{64}$"+"\""}];
 return false;
 }
@@ -1993,10 +2351,10 @@ validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result/std
 return false;
 }
 }
-var valid20 = _errs141 === errors;
+var valid21 = _errs152 === errors;
 }
 else {
-var valid20 = true;
+var valid21 = true;
 }
 }
 }
@@ -2007,74 +2365,74 @@ validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result/std
 return false;
 }
 }
-var valid16 = _errs136 === errors;
+var valid17 = _errs147 === errors;
 }
 else {
-var valid16 = true;
+var valid17 = true;
 }
-if(valid16){
-if(data44.timedOut !== undefined && func0.call(data44, "timedOut")){
-const _errs143 = errors;
-if(typeof data44.timedOut !== "boolean"){
+if(valid17){
+if(data49.timedOut !== undefined && func0.call(data49, "timedOut")){
+const _errs154 = errors;
+if(typeof data49.timedOut !== "boolean"){
 validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result/timedOut",schemaPath:"#/properties/operations/items/oneOf/2/properties/result/properties/timedOut/type",keyword:"type",params:{type: "boolean"},message:"must be boolean"}];
 return false;
 }
-var valid16 = _errs143 === errors;
+var valid17 = _errs154 === errors;
 }
 else {
-var valid16 = true;
+var valid17 = true;
 }
-if(valid16){
-if(data44.finding !== undefined && func0.call(data44, "finding")){
-let data55 = data44.finding;
-const _errs145 = errors;
-if(typeof data55 !== "string"){
+if(valid17){
+if(data49.finding !== undefined && func0.call(data49, "finding")){
+let data60 = data49.finding;
+const _errs156 = errors;
+if(typeof data60 !== "string"){
 validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result/finding",schemaPath:"#/properties/operations/items/oneOf/2/properties/result/properties/finding/type",keyword:"type",params:{type: "string"},message:"must be string"}];
 return false;
 }
-if(!(data55 === "crash")){
+if(!(data60 === "crash")){
 validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result/finding",schemaPath:"#/properties/operations/items/oneOf/2/properties/result/properties/finding/enum",keyword:"enum",params:{allowedValues: schema31.properties.operations.items.oneOf[2].properties.result.properties.finding.enum},message:"must be equal to one of the allowed values"}];
 return false;
 }
-var valid16 = _errs145 === errors;
+var valid17 = _errs156 === errors;
 }
 else {
-var valid16 = true;
+var valid17 = true;
 }
-if(valid16){
-if(data44.startedAt !== undefined && func0.call(data44, "startedAt")){
-let data56 = data44.startedAt;
-const _errs147 = errors;
-if(!(((typeof data56 == "number") && (!(data56 % 1) && !isNaN(data56))) && (isFinite(data56)))){
+if(valid17){
+if(data49.startedAt !== undefined && func0.call(data49, "startedAt")){
+let data61 = data49.startedAt;
+const _errs158 = errors;
+if(!(((typeof data61 == "number") && (!(data61 % 1) && !isNaN(data61))) && (isFinite(data61)))){
 validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result/startedAt",schemaPath:"#/properties/operations/items/oneOf/2/properties/result/properties/startedAt/type",keyword:"type",params:{type: "integer"},message:"must be integer"}];
 return false;
 }
-if(errors === _errs147){
-if((typeof data56 == "number") && (isFinite(data56))){
-if(data56 > 9007199254740991 || isNaN(data56)){
+if(errors === _errs158){
+if((typeof data61 == "number") && (isFinite(data61))){
+if(data61 > 9007199254740991 || isNaN(data61)){
 validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result/startedAt",schemaPath:"#/properties/operations/items/oneOf/2/properties/result/properties/startedAt/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"}];
 return false;
 }
 else {
-if(data56 < 0 || isNaN(data56)){
+if(data61 < 0 || isNaN(data61)){
 validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result/startedAt",schemaPath:"#/properties/operations/items/oneOf/2/properties/result/properties/startedAt/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"}];
 return false;
 }
 }
 }
 }
-var valid16 = _errs147 === errors;
+var valid17 = _errs158 === errors;
 }
 else {
-var valid16 = true;
+var valid17 = true;
 }
-if(valid16){
-if(data44.host !== undefined && func0.call(data44, "host")){
-let data57 = data44.host;
-const _errs149 = errors;
-if(errors === _errs149){
-if(typeof data57 === "string"){
-if(!pattern13.test(data57)){
+if(valid17){
+if(data49.host !== undefined && func0.call(data49, "host")){
+let data62 = data49.host;
+const _errs160 = errors;
+if(errors === _errs160){
+if(typeof data62 === "string"){
+if(!pattern13.test(data62)){
 validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result/host",schemaPath:"#/properties/operations/items/oneOf/2/properties/result/properties/host/pattern",keyword:"pattern",params:{pattern: "^[^\\u0000]{1,128}$"},message:"must match pattern \""+"^[^\\u0000]{1,128}$"+"\""}];
 return false;
 }
@@ -2084,72 +2442,72 @@ validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result/hos
 return false;
 }
 }
-var valid16 = _errs149 === errors;
+var valid17 = _errs160 === errors;
 }
 else {
-var valid16 = true;
+var valid17 = true;
 }
-if(valid16){
-if(data44.worker !== undefined && func0.call(data44, "worker")){
-let data58 = data44.worker;
-const _errs151 = errors;
-if(!(((typeof data58 == "number") && (!(data58 % 1) && !isNaN(data58))) && (isFinite(data58)))){
+if(valid17){
+if(data49.worker !== undefined && func0.call(data49, "worker")){
+let data63 = data49.worker;
+const _errs162 = errors;
+if(!(((typeof data63 == "number") && (!(data63 % 1) && !isNaN(data63))) && (isFinite(data63)))){
 validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result/worker",schemaPath:"#/properties/operations/items/oneOf/2/properties/result/properties/worker/type",keyword:"type",params:{type: "integer"},message:"must be integer"}];
 return false;
 }
-if(errors === _errs151){
-if((typeof data58 == "number") && (isFinite(data58))){
-if(data58 > 65535 || isNaN(data58)){
+if(errors === _errs162){
+if((typeof data63 == "number") && (isFinite(data63))){
+if(data63 > 65535 || isNaN(data63)){
 validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result/worker",schemaPath:"#/properties/operations/items/oneOf/2/properties/result/properties/worker/maximum",keyword:"maximum",params:{comparison: "<=", limit: 65535},message:"must be <= 65535"}];
 return false;
 }
 else {
-if(data58 < 1 || isNaN(data58)){
+if(data63 < 1 || isNaN(data63)){
 validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result/worker",schemaPath:"#/properties/operations/items/oneOf/2/properties/result/properties/worker/minimum",keyword:"minimum",params:{comparison: ">=", limit: 1},message:"must be >= 1"}];
 return false;
 }
 }
 }
 }
-var valid16 = _errs151 === errors;
+var valid17 = _errs162 === errors;
 }
 else {
-var valid16 = true;
+var valid17 = true;
 }
-if(valid16){
-if(data44.attempts !== undefined && func0.call(data44, "attempts")){
-let data59 = data44.attempts;
-const _errs153 = errors;
-if(!(((typeof data59 == "number") && (!(data59 % 1) && !isNaN(data59))) && (isFinite(data59)))){
+if(valid17){
+if(data49.attempts !== undefined && func0.call(data49, "attempts")){
+let data64 = data49.attempts;
+const _errs164 = errors;
+if(!(((typeof data64 == "number") && (!(data64 % 1) && !isNaN(data64))) && (isFinite(data64)))){
 validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result/attempts",schemaPath:"#/properties/operations/items/oneOf/2/properties/result/properties/attempts/type",keyword:"type",params:{type: "integer"},message:"must be integer"}];
 return false;
 }
-if(errors === _errs153){
-if((typeof data59 == "number") && (isFinite(data59))){
-if(data59 > 9007199254740991 || isNaN(data59)){
+if(errors === _errs164){
+if((typeof data64 == "number") && (isFinite(data64))){
+if(data64 > 9007199254740991 || isNaN(data64)){
 validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result/attempts",schemaPath:"#/properties/operations/items/oneOf/2/properties/result/properties/attempts/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"}];
 return false;
 }
 else {
-if(data59 < 1 || isNaN(data59)){
+if(data64 < 1 || isNaN(data64)){
 validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result/attempts",schemaPath:"#/properties/operations/items/oneOf/2/properties/result/properties/attempts/minimum",keyword:"minimum",params:{comparison: ">=", limit: 1},message:"must be >= 1"}];
 return false;
 }
 }
 }
 }
-var valid16 = _errs153 === errors;
+var valid17 = _errs164 === errors;
 }
 else {
-var valid16 = true;
+var valid17 = true;
 }
-if(valid16){
-if(data44.name !== undefined && func0.call(data44, "name")){
-let data60 = data44.name;
-const _errs155 = errors;
-if(errors === _errs155){
-if(typeof data60 === "string"){
-if(!pattern14.test(data60)){
+if(valid17){
+if(data49.name !== undefined && func0.call(data49, "name")){
+let data65 = data49.name;
+const _errs166 = errors;
+if(errors === _errs166){
+if(typeof data65 === "string"){
+if(!pattern14.test(data65)){
 validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result/name",schemaPath:"#/properties/operations/items/oneOf/2/properties/result/properties/name/pattern",keyword:"pattern",params:{pattern: "^[^\\u0000]{1,4096}$"},message:"must match pattern \""+"^[^\\u0000]{1,4096}$"+"\""}];
 return false;
 }
@@ -2159,18 +2517,18 @@ validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result/nam
 return false;
 }
 }
-var valid16 = _errs155 === errors;
+var valid17 = _errs166 === errors;
 }
 else {
-var valid16 = true;
+var valid17 = true;
 }
-if(valid16){
-if(data44.content !== undefined && func0.call(data44, "content")){
-let data61 = data44.content;
-const _errs157 = errors;
-if(errors === _errs157){
-if(typeof data61 === "string"){
-if(!pattern4.test(data61)){
+if(valid17){
+if(data49.content !== undefined && func0.call(data49, "content")){
+let data66 = data49.content;
+const _errs168 = errors;
+if(errors === _errs168){
+if(typeof data66 === "string"){
+if(!pattern4.test(data66)){
 validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result/content",schemaPath:"#/properties/operations/items/oneOf/2/properties/result/properties/content/pattern",keyword:"pattern",params:{pattern: "^[0-9a-f]{64}$"},message:"must match pattern \""+"^[0-9a-f]{64}$"+"\""}];
 return false;
 }
@@ -2180,50 +2538,50 @@ validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result/con
 return false;
 }
 }
-var valid16 = _errs157 === errors;
+var valid17 = _errs168 === errors;
 }
 else {
-var valid16 = true;
+var valid17 = true;
 }
-if(valid16){
-if(data44.parameters !== undefined && func0.call(data44, "parameters")){
-let data62 = data44.parameters;
-const _errs159 = errors;
-if(errors === _errs159){
-if(Array.isArray(data62)){
-if(data62.length > 256){
+if(valid17){
+if(data49.parameters !== undefined && func0.call(data49, "parameters")){
+let data67 = data49.parameters;
+const _errs170 = errors;
+if(errors === _errs170){
+if(Array.isArray(data67)){
+if(data67.length > 256){
 validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result/parameters",schemaPath:"#/properties/operations/items/oneOf/2/properties/result/properties/parameters/maxItems",keyword:"maxItems",params:{limit: 256},message:"must NOT have more than 256 items"}];
 return false;
 }
 else {
-var valid21 = true;
-const len2 = data62.length;
+var valid22 = true;
+const len2 = data67.length;
 for(let i2=0; i2<len2; i2++){
-let data63 = data62[i2];
-const _errs161 = errors;
-if(errors === _errs161){
-if(data63 && typeof data63 == "object" && !Array.isArray(data63)){
+let data68 = data67[i2];
+const _errs172 = errors;
+if(errors === _errs172){
+if(data68 && typeof data68 == "object" && !Array.isArray(data68)){
 let missing11;
-if((((data63.name === undefined) || (!(func0.call(data63, "name")))) && (missing11 = "name")) || (((data63.value === undefined) || (!(func0.call(data63, "value")))) && (missing11 = "value"))){
+if((((data68.name === undefined) || (!(func0.call(data68, "name")))) && (missing11 = "name")) || (((data68.value === undefined) || (!(func0.call(data68, "value")))) && (missing11 = "value"))){
 validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result/parameters/" + i2,schemaPath:"#/properties/operations/items/oneOf/2/properties/result/properties/parameters/items/required",keyword:"required",params:{missingProperty: missing11},message:"must have required property '"+missing11+"'"}];
 return false;
 }
 else {
-const _errs163 = errors;
-for(const key11 of Object.keys(data63)){
-if(!((key11 === "name") || (key11 === "value"))){
-validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result/parameters/" + i2,schemaPath:"#/properties/operations/items/oneOf/2/properties/result/properties/parameters/items/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key11},message:"must NOT have additional properties"}];
+const _errs174 = errors;
+for(const key12 of Object.keys(data68)){
+if(!((key12 === "name") || (key12 === "value"))){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result/parameters/" + i2,schemaPath:"#/properties/operations/items/oneOf/2/properties/result/properties/parameters/items/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key12},message:"must NOT have additional properties"}];
 return false;
 break;
 }
 }
-if(_errs163 === errors){
-if(data63.name !== undefined && func0.call(data63, "name")){
-let data64 = data63.name;
-const _errs164 = errors;
-if(errors === _errs164){
-if(typeof data64 === "string"){
-if(!pattern16.test(data64)){
+if(_errs174 === errors){
+if(data68.name !== undefined && func0.call(data68, "name")){
+let data69 = data68.name;
+const _errs175 = errors;
+if(errors === _errs175){
+if(typeof data69 === "string"){
+if(!pattern16.test(data69)){
 validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result/parameters/" + i2+"/name",schemaPath:"#/properties/operations/items/oneOf/2/properties/result/properties/parameters/items/properties/name/pattern",keyword:"pattern",params:{pattern: "^[^\\u0000]{1,256}$"},message:"must match pattern \""+"^[^\\u0000]{1,256}$"+"\""}];
 return false;
 }
@@ -2233,18 +2591,18 @@ validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result/par
 return false;
 }
 }
-var valid22 = _errs164 === errors;
+var valid23 = _errs175 === errors;
 }
 else {
-var valid22 = true;
+var valid23 = true;
 }
-if(valid22){
-if(data63.value !== undefined && func0.call(data63, "value")){
-let data65 = data63.value;
-const _errs166 = errors;
-if(errors === _errs166){
-if(typeof data65 === "string"){
-if(!pattern17.test(data65)){
+if(valid23){
+if(data68.value !== undefined && func0.call(data68, "value")){
+let data70 = data68.value;
+const _errs177 = errors;
+if(errors === _errs177){
+if(typeof data70 === "string"){
+if(!pattern17.test(data70)){
 validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result/parameters/" + i2+"/value",schemaPath:"#/properties/operations/items/oneOf/2/properties/result/properties/parameters/items/properties/value/pattern",keyword:"pattern",params:{pattern: "^[^\\u0000]{0,4096}$"},message:"must match pattern \""+"^[^\\u0000]{0,4096}$"+"\""}];
 return false;
 }
@@ -2254,10 +2612,10 @@ validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result/par
 return false;
 }
 }
-var valid22 = _errs166 === errors;
+var valid23 = _errs177 === errors;
 }
 else {
-var valid22 = true;
+var valid23 = true;
 }
 }
 }
@@ -2268,8 +2626,8 @@ validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result/par
 return false;
 }
 }
-var valid21 = _errs161 === errors;
-if(!valid21){
+var valid22 = _errs172 === errors;
+if(!valid22){
 break;
 }
 }
@@ -2280,10 +2638,132 @@ validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result/par
 return false;
 }
 }
-var valid16 = _errs159 === errors;
+var valid17 = _errs170 === errors;
 }
 else {
-var valid16 = true;
+var valid17 = true;
+}
+if(valid17){
+if(data49.origin !== undefined && func0.call(data49, "origin")){
+let data71 = data49.origin;
+const _errs179 = errors;
+if(errors === _errs179){
+if(typeof data71 === "string"){
+if(!pattern18.test(data71)){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result/origin",schemaPath:"#/properties/operations/items/oneOf/2/properties/result/properties/origin/pattern",keyword:"pattern",params:{pattern: "^[^\\u0000]{1,16384}$"},message:"must match pattern \""+"^[^\\u0000]{1,16384}$"+"\""}];
+return false;
+}
+}
+else {
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result/origin",schemaPath:"#/properties/operations/items/oneOf/2/properties/result/properties/origin/type",keyword:"type",params:{type: "string"},message:"must be string"}];
+return false;
+}
+}
+var valid17 = _errs179 === errors;
+}
+else {
+var valid17 = true;
+}
+if(valid17){
+if(data49.leftoversKilled !== undefined && func0.call(data49, "leftoversKilled")){
+let data72 = data49.leftoversKilled;
+const _errs181 = errors;
+if(typeof data72 !== "boolean"){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result/leftoversKilled",schemaPath:"#/properties/operations/items/oneOf/2/properties/result/properties/leftoversKilled/type",keyword:"type",params:{type: "boolean"},message:"must be boolean"}];
+return false;
+}
+if(true !== data72){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result/leftoversKilled",schemaPath:"#/properties/operations/items/oneOf/2/properties/result/properties/leftoversKilled/const",keyword:"const",params:{allowedValue: true},message:"must be equal to constant"}];
+return false;
+}
+var valid17 = _errs181 === errors;
+}
+else {
+var valid17 = true;
+}
+if(valid17){
+if(data49.usage !== undefined && func0.call(data49, "usage")){
+let data73 = data49.usage;
+const _errs183 = errors;
+if(errors === _errs183){
+if(data73 && typeof data73 == "object" && !Array.isArray(data73)){
+const _errs185 = errors;
+for(const key13 of Object.keys(data73)){
+if(!((key13 === "cpuMs") || (key13 === "peakMemoryBytes"))){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result/usage",schemaPath:"#/properties/operations/items/oneOf/2/properties/result/properties/usage/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key13},message:"must NOT have additional properties"}];
+return false;
+break;
+}
+}
+if(_errs185 === errors){
+if(data73.cpuMs !== undefined && func0.call(data73, "cpuMs")){
+let data74 = data73.cpuMs;
+const _errs186 = errors;
+if(!(((typeof data74 == "number") && (!(data74 % 1) && !isNaN(data74))) && (isFinite(data74)))){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result/usage/cpuMs",schemaPath:"#/properties/operations/items/oneOf/2/properties/result/properties/usage/properties/cpuMs/type",keyword:"type",params:{type: "integer"},message:"must be integer"}];
+return false;
+}
+if(errors === _errs186){
+if((typeof data74 == "number") && (isFinite(data74))){
+if(data74 > 9007199254740991 || isNaN(data74)){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result/usage/cpuMs",schemaPath:"#/properties/operations/items/oneOf/2/properties/result/properties/usage/properties/cpuMs/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"}];
+return false;
+}
+else {
+if(data74 < 0 || isNaN(data74)){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result/usage/cpuMs",schemaPath:"#/properties/operations/items/oneOf/2/properties/result/properties/usage/properties/cpuMs/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"}];
+return false;
+}
+}
+}
+}
+var valid24 = _errs186 === errors;
+}
+else {
+var valid24 = true;
+}
+if(valid24){
+if(data73.peakMemoryBytes !== undefined && func0.call(data73, "peakMemoryBytes")){
+let data75 = data73.peakMemoryBytes;
+const _errs188 = errors;
+if(!(((typeof data75 == "number") && (!(data75 % 1) && !isNaN(data75))) && (isFinite(data75)))){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result/usage/peakMemoryBytes",schemaPath:"#/properties/operations/items/oneOf/2/properties/result/properties/usage/properties/peakMemoryBytes/type",keyword:"type",params:{type: "integer"},message:"must be integer"}];
+return false;
+}
+if(errors === _errs188){
+if((typeof data75 == "number") && (isFinite(data75))){
+if(data75 > 9007199254740991 || isNaN(data75)){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result/usage/peakMemoryBytes",schemaPath:"#/properties/operations/items/oneOf/2/properties/result/properties/usage/properties/peakMemoryBytes/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"}];
+return false;
+}
+else {
+if(data75 < 0 || isNaN(data75)){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result/usage/peakMemoryBytes",schemaPath:"#/properties/operations/items/oneOf/2/properties/result/properties/usage/properties/peakMemoryBytes/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"}];
+return false;
+}
+}
+}
+}
+var valid24 = _errs188 === errors;
+}
+else {
+var valid24 = true;
+}
+}
+}
+}
+else {
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result/usage",schemaPath:"#/properties/operations/items/oneOf/2/properties/result/properties/usage/type",keyword:"type",params:{type: "object"},message:"must be object"}];
+return false;
+}
+}
+var valid17 = _errs183 === errors;
+}
+else {
+var valid17 = true;
+}
+}
+}
 }
 }
 }
@@ -2306,10 +2786,10 @@ validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result",sc
 return false;
 }
 }
-var valid15 = _errs112 === errors;
+var valid16 = _errs123 === errors;
 }
 else {
-var valid15 = true;
+var valid16 = true;
 }
 }
 }
@@ -2329,8 +2809,8 @@ props0 = true;
 }
 }
 else if(tag0 === "finish"){
-const _errs168 = errors;
-if(errors === _errs168){
+const _errs190 = errors;
+if(errors === _errs190){
 if(data9 && typeof data9 == "object" && !Array.isArray(data9)){
 let missing12;
 if(((((data9.kind === undefined) || (!(func0.call(data9, "kind")))) && (missing12 = "kind")) || (((data9.item === undefined) || (!(func0.call(data9, "item")))) && (missing12 = "item"))) || (((data9.token === undefined) || (!(func0.call(data9, "token")))) && (missing12 = "token"))){
@@ -2338,38 +2818,38 @@ validate20.errors = [{instancePath:instancePath+"/operations/" + i0,schemaPath:"
 return false;
 }
 else {
-const _errs170 = errors;
-for(const key12 of Object.keys(data9)){
-if(!(((key12 === "kind") || (key12 === "item")) || (key12 === "token"))){
-validate20.errors = [{instancePath:instancePath+"/operations/" + i0,schemaPath:"#/properties/operations/items/oneOf/3/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key12},message:"must NOT have additional properties"}];
+const _errs192 = errors;
+for(const key14 of Object.keys(data9)){
+if(!(((key14 === "kind") || (key14 === "item")) || (key14 === "token"))){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0,schemaPath:"#/properties/operations/items/oneOf/3/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key14},message:"must NOT have additional properties"}];
 return false;
 break;
 }
 }
-if(_errs170 === errors){
+if(_errs192 === errors){
 if(data9.kind !== undefined && func0.call(data9, "kind")){
-let data66 = data9.kind;
-const _errs171 = errors;
-if(typeof data66 !== "string"){
+let data76 = data9.kind;
+const _errs193 = errors;
+if(typeof data76 !== "string"){
 validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/kind",schemaPath:"#/properties/operations/items/oneOf/3/properties/kind/type",keyword:"type",params:{type: "string"},message:"must be string"}];
 return false;
 }
-if("finish" !== data66){
+if("finish" !== data76){
 validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/kind",schemaPath:"#/properties/operations/items/oneOf/3/properties/kind/const",keyword:"const",params:{allowedValue: "finish"},message:"must be equal to constant"}];
 return false;
 }
-var valid24 = _errs171 === errors;
+var valid26 = _errs193 === errors;
 }
 else {
-var valid24 = true;
+var valid26 = true;
 }
-if(valid24){
+if(valid26){
 if(data9.item !== undefined && func0.call(data9, "item")){
-let data67 = data9.item;
-const _errs173 = errors;
-if(errors === _errs173){
-if(typeof data67 === "string"){
-if(!pattern4.test(data67)){
+let data77 = data9.item;
+const _errs195 = errors;
+if(errors === _errs195){
+if(typeof data77 === "string"){
+if(!pattern4.test(data77)){
 validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/item",schemaPath:"#/properties/operations/items/oneOf/3/properties/item/pattern",keyword:"pattern",params:{pattern: "^[0-9a-f]{64}$"},message:"must match pattern \""+"^[0-9a-f]{64}$"+"\""}];
 return false;
 }
@@ -2379,37 +2859,37 @@ validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/item",sche
 return false;
 }
 }
-var valid24 = _errs173 === errors;
+var valid26 = _errs195 === errors;
 }
 else {
-var valid24 = true;
+var valid26 = true;
 }
-if(valid24){
+if(valid26){
 if(data9.token !== undefined && func0.call(data9, "token")){
-let data68 = data9.token;
-const _errs175 = errors;
-if(!(((typeof data68 == "number") && (!(data68 % 1) && !isNaN(data68))) && (isFinite(data68)))){
+let data78 = data9.token;
+const _errs197 = errors;
+if(!(((typeof data78 == "number") && (!(data78 % 1) && !isNaN(data78))) && (isFinite(data78)))){
 validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/token",schemaPath:"#/properties/operations/items/oneOf/3/properties/token/type",keyword:"type",params:{type: "integer"},message:"must be integer"}];
 return false;
 }
-if(errors === _errs175){
-if((typeof data68 == "number") && (isFinite(data68))){
-if(data68 > 9007199254740991 || isNaN(data68)){
+if(errors === _errs197){
+if((typeof data78 == "number") && (isFinite(data78))){
+if(data78 > 9007199254740991 || isNaN(data78)){
 validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/token",schemaPath:"#/properties/operations/items/oneOf/3/properties/token/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"}];
 return false;
 }
 else {
-if(data68 < 1 || isNaN(data68)){
+if(data78 < 1 || isNaN(data78)){
 validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/token",schemaPath:"#/properties/operations/items/oneOf/3/properties/token/minimum",keyword:"minimum",params:{comparison: ">=", limit: 1},message:"must be >= 1"}];
 return false;
 }
 }
 }
 }
-var valid24 = _errs175 === errors;
+var valid26 = _errs197 === errors;
 }
 else {
-var valid24 = true;
+var valid26 = true;
 }
 }
 }
@@ -2426,8 +2906,8 @@ props0 = true;
 }
 }
 else if(tag0 === "add"){
-const _errs177 = errors;
-if(errors === _errs177){
+const _errs199 = errors;
+if(errors === _errs199){
 if(data9 && typeof data9 == "object" && !Array.isArray(data9)){
 let missing13;
 if((((((((data9.kind === undefined) || (!(func0.call(data9, "kind")))) && (missing13 = "kind")) || (((data9.item === undefined) || (!(func0.call(data9, "item")))) && (missing13 = "item"))) || (((data9.name === undefined) || (!(func0.call(data9, "name")))) && (missing13 = "name"))) || (((data9.bytes === undefined) || (!(func0.call(data9, "bytes")))) && (missing13 = "bytes"))) || (((data9.parent === undefined) || (!(func0.call(data9, "parent")))) && (missing13 = "parent"))) || (((data9.adopted === undefined) || (!(func0.call(data9, "adopted")))) && (missing13 = "adopted"))){
@@ -2435,38 +2915,38 @@ validate20.errors = [{instancePath:instancePath+"/operations/" + i0,schemaPath:"
 return false;
 }
 else {
-const _errs179 = errors;
-for(const key13 of Object.keys(data9)){
-if(!(func0.call(schema31.properties.operations.items.oneOf[4].properties, key13))){
-validate20.errors = [{instancePath:instancePath+"/operations/" + i0,schemaPath:"#/properties/operations/items/oneOf/4/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key13},message:"must NOT have additional properties"}];
+const _errs201 = errors;
+for(const key15 of Object.keys(data9)){
+if(!(func0.call(schema31.properties.operations.items.oneOf[4].properties, key15))){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0,schemaPath:"#/properties/operations/items/oneOf/4/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key15},message:"must NOT have additional properties"}];
 return false;
 break;
 }
 }
-if(_errs179 === errors){
+if(_errs201 === errors){
 if(data9.kind !== undefined && func0.call(data9, "kind")){
-let data69 = data9.kind;
-const _errs180 = errors;
-if(typeof data69 !== "string"){
+let data79 = data9.kind;
+const _errs202 = errors;
+if(typeof data79 !== "string"){
 validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/kind",schemaPath:"#/properties/operations/items/oneOf/4/properties/kind/type",keyword:"type",params:{type: "string"},message:"must be string"}];
 return false;
 }
-if("add" !== data69){
+if("add" !== data79){
 validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/kind",schemaPath:"#/properties/operations/items/oneOf/4/properties/kind/const",keyword:"const",params:{allowedValue: "add"},message:"must be equal to constant"}];
 return false;
 }
-var valid26 = _errs180 === errors;
+var valid28 = _errs202 === errors;
 }
 else {
-var valid26 = true;
+var valid28 = true;
 }
-if(valid26){
+if(valid28){
 if(data9.item !== undefined && func0.call(data9, "item")){
-let data70 = data9.item;
-const _errs182 = errors;
-if(errors === _errs182){
-if(typeof data70 === "string"){
-if(!pattern4.test(data70)){
+let data80 = data9.item;
+const _errs204 = errors;
+if(errors === _errs204){
+if(typeof data80 === "string"){
+if(!pattern4.test(data80)){
 validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/item",schemaPath:"#/properties/operations/items/oneOf/4/properties/item/pattern",keyword:"pattern",params:{pattern: "^[0-9a-f]{64}$"},message:"must match pattern \""+"^[0-9a-f]{64}$"+"\""}];
 return false;
 }
@@ -2476,19 +2956,19 @@ validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/item",sche
 return false;
 }
 }
-var valid26 = _errs182 === errors;
+var valid28 = _errs204 === errors;
 }
 else {
-var valid26 = true;
+var valid28 = true;
 }
-if(valid26){
+if(valid28){
 if(data9.name !== undefined && func0.call(data9, "name")){
-let data71 = data9.name;
-const _errs184 = errors;
-const _errs185 = errors;
-let valid27 = false;
-const _errs186 = errors;
-if(data71 !== null){
+let data81 = data9.name;
+const _errs206 = errors;
+const _errs207 = errors;
+let valid29 = false;
+const _errs208 = errors;
+if(data81 !== null){
 const err18 = {instancePath:instancePath+"/operations/" + i0+"/name",schemaPath:"#/properties/operations/items/oneOf/4/properties/name/anyOf/0/type",keyword:"type",params:{type: "null"},message:"must be null"};
 if(vErrors === null){
 vErrors = [err18];
@@ -2498,12 +2978,12 @@ vErrors.push(err18);
 }
 errors++;
 }
-var _valid4 = _errs186 === errors;
-valid27 = valid27 || _valid4;
-const _errs188 = errors;
-if(errors === _errs188){
-if(typeof data71 === "string"){
-if(!pattern14.test(data71)){
+var _valid4 = _errs208 === errors;
+valid29 = valid29 || _valid4;
+const _errs210 = errors;
+if(errors === _errs210){
+if(typeof data81 === "string"){
+if(!pattern14.test(data81)){
 const err19 = {instancePath:instancePath+"/operations/" + i0+"/name",schemaPath:"#/properties/operations/items/oneOf/4/properties/name/anyOf/1/pattern",keyword:"pattern",params:{pattern: "^[^\\u0000]{1,4096}$"},message:"must match pattern \""+"^[^\\u0000]{1,4096}$"+"\""};
 if(vErrors === null){
 vErrors = [err19];
@@ -2525,9 +3005,9 @@ vErrors.push(err20);
 errors++;
 }
 }
-var _valid4 = _errs188 === errors;
-valid27 = valid27 || _valid4;
-if(!valid27){
+var _valid4 = _errs210 === errors;
+valid29 = valid29 || _valid4;
+if(!valid29){
 const err21 = {instancePath:instancePath+"/operations/" + i0+"/name",schemaPath:"#/properties/operations/items/oneOf/4/properties/name/anyOf",keyword:"anyOf",params:{},message:"must match a schema in anyOf"};
 if(vErrors === null){
 vErrors = [err21];
@@ -2540,56 +3020,56 @@ validate20.errors = vErrors;
 return false;
 }
 else {
-errors = _errs185;
+errors = _errs207;
 if(vErrors !== null){
-if(_errs185){
-vErrors.length = _errs185;
+if(_errs207){
+vErrors.length = _errs207;
 }
 else {
 vErrors = null;
 }
 }
 }
-var valid26 = _errs184 === errors;
+var valid28 = _errs206 === errors;
 }
 else {
-var valid26 = true;
+var valid28 = true;
 }
-if(valid26){
+if(valid28){
 if(data9.bytes !== undefined && func0.call(data9, "bytes")){
-let data72 = data9.bytes;
-const _errs190 = errors;
-if(!(((typeof data72 == "number") && (!(data72 % 1) && !isNaN(data72))) && (isFinite(data72)))){
+let data82 = data9.bytes;
+const _errs212 = errors;
+if(!(((typeof data82 == "number") && (!(data82 % 1) && !isNaN(data82))) && (isFinite(data82)))){
 validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/bytes",schemaPath:"#/properties/operations/items/oneOf/4/properties/bytes/type",keyword:"type",params:{type: "integer"},message:"must be integer"}];
 return false;
 }
-if(errors === _errs190){
-if((typeof data72 == "number") && (isFinite(data72))){
-if(data72 > 9007199254740991 || isNaN(data72)){
+if(errors === _errs212){
+if((typeof data82 == "number") && (isFinite(data82))){
+if(data82 > 9007199254740991 || isNaN(data82)){
 validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/bytes",schemaPath:"#/properties/operations/items/oneOf/4/properties/bytes/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"}];
 return false;
 }
 else {
-if(data72 < 0 || isNaN(data72)){
+if(data82 < 0 || isNaN(data82)){
 validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/bytes",schemaPath:"#/properties/operations/items/oneOf/4/properties/bytes/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"}];
 return false;
 }
 }
 }
 }
-var valid26 = _errs190 === errors;
+var valid28 = _errs212 === errors;
 }
 else {
-var valid26 = true;
+var valid28 = true;
 }
-if(valid26){
+if(valid28){
 if(data9.parent !== undefined && func0.call(data9, "parent")){
-let data73 = data9.parent;
-const _errs192 = errors;
-const _errs193 = errors;
-let valid28 = false;
-const _errs194 = errors;
-if(data73 !== null){
+let data83 = data9.parent;
+const _errs214 = errors;
+const _errs215 = errors;
+let valid30 = false;
+const _errs216 = errors;
+if(data83 !== null){
 const err22 = {instancePath:instancePath+"/operations/" + i0+"/parent",schemaPath:"#/properties/operations/items/oneOf/4/properties/parent/anyOf/0/type",keyword:"type",params:{type: "null"},message:"must be null"};
 if(vErrors === null){
 vErrors = [err22];
@@ -2599,12 +3079,12 @@ vErrors.push(err22);
 }
 errors++;
 }
-var _valid5 = _errs194 === errors;
-valid28 = valid28 || _valid5;
-const _errs196 = errors;
-if(errors === _errs196){
-if(typeof data73 === "string"){
-if(!pattern4.test(data73)){
+var _valid5 = _errs216 === errors;
+valid30 = valid30 || _valid5;
+const _errs218 = errors;
+if(errors === _errs218){
+if(typeof data83 === "string"){
+if(!pattern4.test(data83)){
 const err23 = {instancePath:instancePath+"/operations/" + i0+"/parent",schemaPath:"#/properties/operations/items/oneOf/4/properties/parent/anyOf/1/pattern",keyword:"pattern",params:{pattern: "^[0-9a-f]{64}$"},message:"must match pattern \""+"^[0-9a-f]{64}$"+"\""};
 if(vErrors === null){
 vErrors = [err23];
@@ -2626,9 +3106,9 @@ vErrors.push(err24);
 errors++;
 }
 }
-var _valid5 = _errs196 === errors;
-valid28 = valid28 || _valid5;
-if(!valid28){
+var _valid5 = _errs218 === errors;
+valid30 = valid30 || _valid5;
+if(!valid30){
 const err25 = {instancePath:instancePath+"/operations/" + i0+"/parent",schemaPath:"#/properties/operations/items/oneOf/4/properties/parent/anyOf",keyword:"anyOf",params:{},message:"must match a schema in anyOf"};
 if(vErrors === null){
 vErrors = [err25];
@@ -2641,40 +3121,40 @@ validate20.errors = vErrors;
 return false;
 }
 else {
-errors = _errs193;
+errors = _errs215;
 if(vErrors !== null){
-if(_errs193){
-vErrors.length = _errs193;
+if(_errs215){
+vErrors.length = _errs215;
 }
 else {
 vErrors = null;
 }
 }
 }
-var valid26 = _errs192 === errors;
+var valid28 = _errs214 === errors;
 }
 else {
-var valid26 = true;
+var valid28 = true;
 }
-if(valid26){
+if(valid28){
 if(data9.adopted !== undefined && func0.call(data9, "adopted")){
-const _errs198 = errors;
+const _errs220 = errors;
 if(typeof data9.adopted !== "boolean"){
 validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/adopted",schemaPath:"#/properties/operations/items/oneOf/4/properties/adopted/type",keyword:"type",params:{type: "boolean"},message:"must be boolean"}];
 return false;
 }
-var valid26 = _errs198 === errors;
+var valid28 = _errs220 === errors;
 }
 else {
-var valid26 = true;
+var valid28 = true;
 }
-if(valid26){
+if(valid28){
 if(data9.content !== undefined && func0.call(data9, "content")){
-let data75 = data9.content;
-const _errs200 = errors;
-if(errors === _errs200){
-if(typeof data75 === "string"){
-if(!pattern4.test(data75)){
+let data85 = data9.content;
+const _errs222 = errors;
+if(errors === _errs222){
+if(typeof data85 === "string"){
+if(!pattern4.test(data85)){
 validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/content",schemaPath:"#/properties/operations/items/oneOf/4/properties/content/pattern",keyword:"pattern",params:{pattern: "^[0-9a-f]{64}$"},message:"must match pattern \""+"^[0-9a-f]{64}$"+"\""}];
 return false;
 }
@@ -2684,62 +3164,62 @@ validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/content",s
 return false;
 }
 }
-var valid26 = _errs200 === errors;
+var valid28 = _errs222 === errors;
 }
 else {
-var valid26 = true;
+var valid28 = true;
 }
-if(valid26){
+if(valid28){
 if(data9.stored !== undefined && func0.call(data9, "stored")){
-const _errs202 = errors;
+const _errs224 = errors;
 if(typeof data9.stored !== "boolean"){
 validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/stored",schemaPath:"#/properties/operations/items/oneOf/4/properties/stored/type",keyword:"type",params:{type: "boolean"},message:"must be boolean"}];
 return false;
 }
-var valid26 = _errs202 === errors;
+var valid28 = _errs224 === errors;
 }
 else {
-var valid26 = true;
+var valid28 = true;
 }
-if(valid26){
+if(valid28){
 if(data9.parameters !== undefined && func0.call(data9, "parameters")){
-let data77 = data9.parameters;
-const _errs204 = errors;
-if(errors === _errs204){
-if(Array.isArray(data77)){
-if(data77.length > 256){
+let data87 = data9.parameters;
+const _errs226 = errors;
+if(errors === _errs226){
+if(Array.isArray(data87)){
+if(data87.length > 256){
 validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/parameters",schemaPath:"#/properties/operations/items/oneOf/4/properties/parameters/maxItems",keyword:"maxItems",params:{limit: 256},message:"must NOT have more than 256 items"}];
 return false;
 }
 else {
-var valid29 = true;
-const len3 = data77.length;
+var valid31 = true;
+const len3 = data87.length;
 for(let i3=0; i3<len3; i3++){
-let data78 = data77[i3];
-const _errs206 = errors;
-if(errors === _errs206){
-if(data78 && typeof data78 == "object" && !Array.isArray(data78)){
+let data88 = data87[i3];
+const _errs228 = errors;
+if(errors === _errs228){
+if(data88 && typeof data88 == "object" && !Array.isArray(data88)){
 let missing14;
-if((((data78.name === undefined) || (!(func0.call(data78, "name")))) && (missing14 = "name")) || (((data78.value === undefined) || (!(func0.call(data78, "value")))) && (missing14 = "value"))){
+if((((data88.name === undefined) || (!(func0.call(data88, "name")))) && (missing14 = "name")) || (((data88.value === undefined) || (!(func0.call(data88, "value")))) && (missing14 = "value"))){
 validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/parameters/" + i3,schemaPath:"#/properties/operations/items/oneOf/4/properties/parameters/items/required",keyword:"required",params:{missingProperty: missing14},message:"must have required property '"+missing14+"'"}];
 return false;
 }
 else {
-const _errs208 = errors;
-for(const key14 of Object.keys(data78)){
-if(!((key14 === "name") || (key14 === "value"))){
-validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/parameters/" + i3,schemaPath:"#/properties/operations/items/oneOf/4/properties/parameters/items/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key14},message:"must NOT have additional properties"}];
+const _errs230 = errors;
+for(const key16 of Object.keys(data88)){
+if(!((key16 === "name") || (key16 === "value"))){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/parameters/" + i3,schemaPath:"#/properties/operations/items/oneOf/4/properties/parameters/items/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key16},message:"must NOT have additional properties"}];
 return false;
 break;
 }
 }
-if(_errs208 === errors){
-if(data78.name !== undefined && func0.call(data78, "name")){
-let data79 = data78.name;
-const _errs209 = errors;
-if(errors === _errs209){
-if(typeof data79 === "string"){
-if(!pattern16.test(data79)){
+if(_errs230 === errors){
+if(data88.name !== undefined && func0.call(data88, "name")){
+let data89 = data88.name;
+const _errs231 = errors;
+if(errors === _errs231){
+if(typeof data89 === "string"){
+if(!pattern16.test(data89)){
 validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/parameters/" + i3+"/name",schemaPath:"#/properties/operations/items/oneOf/4/properties/parameters/items/properties/name/pattern",keyword:"pattern",params:{pattern: "^[^\\u0000]{1,256}$"},message:"must match pattern \""+"^[^\\u0000]{1,256}$"+"\""}];
 return false;
 }
@@ -2749,18 +3229,18 @@ validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/parameters
 return false;
 }
 }
-var valid30 = _errs209 === errors;
+var valid32 = _errs231 === errors;
 }
 else {
-var valid30 = true;
+var valid32 = true;
 }
-if(valid30){
-if(data78.value !== undefined && func0.call(data78, "value")){
-let data80 = data78.value;
-const _errs211 = errors;
-if(errors === _errs211){
-if(typeof data80 === "string"){
-if(!pattern17.test(data80)){
+if(valid32){
+if(data88.value !== undefined && func0.call(data88, "value")){
+let data90 = data88.value;
+const _errs233 = errors;
+if(errors === _errs233){
+if(typeof data90 === "string"){
+if(!pattern17.test(data90)){
 validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/parameters/" + i3+"/value",schemaPath:"#/properties/operations/items/oneOf/4/properties/parameters/items/properties/value/pattern",keyword:"pattern",params:{pattern: "^[^\\u0000]{0,4096}$"},message:"must match pattern \""+"^[^\\u0000]{0,4096}$"+"\""}];
 return false;
 }
@@ -2770,10 +3250,10 @@ validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/parameters
 return false;
 }
 }
-var valid30 = _errs211 === errors;
+var valid32 = _errs233 === errors;
 }
 else {
-var valid30 = true;
+var valid32 = true;
 }
 }
 }
@@ -2784,8 +3264,8 @@ validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/parameters
 return false;
 }
 }
-var valid29 = _errs206 === errors;
-if(!valid29){
+var valid31 = _errs228 === errors;
+if(!valid31){
 break;
 }
 }
@@ -2796,10 +3276,403 @@ validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/parameters
 return false;
 }
 }
-var valid26 = _errs204 === errors;
+var valid28 = _errs226 === errors;
 }
 else {
-var valid26 = true;
+var valid28 = true;
+}
+if(valid28){
+if(data9.origin !== undefined && func0.call(data9, "origin")){
+let data91 = data9.origin;
+const _errs235 = errors;
+if(errors === _errs235){
+if(typeof data91 === "string"){
+if(!pattern18.test(data91)){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/origin",schemaPath:"#/properties/operations/items/oneOf/4/properties/origin/pattern",keyword:"pattern",params:{pattern: "^[^\\u0000]{1,16384}$"},message:"must match pattern \""+"^[^\\u0000]{1,16384}$"+"\""}];
+return false;
+}
+}
+else {
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/origin",schemaPath:"#/properties/operations/items/oneOf/4/properties/origin/type",keyword:"type",params:{type: "string"},message:"must be string"}];
+return false;
+}
+}
+var valid28 = _errs235 === errors;
+}
+else {
+var valid28 = true;
+}
+if(valid28){
+if(data9.byName !== undefined && func0.call(data9, "byName")){
+let data92 = data9.byName;
+const _errs237 = errors;
+if(typeof data92 !== "boolean"){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/byName",schemaPath:"#/properties/operations/items/oneOf/4/properties/byName/type",keyword:"type",params:{type: "boolean"},message:"must be boolean"}];
+return false;
+}
+if(true !== data92){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/byName",schemaPath:"#/properties/operations/items/oneOf/4/properties/byName/const",keyword:"const",params:{allowedValue: true},message:"must be equal to constant"}];
+return false;
+}
+var valid28 = _errs237 === errors;
+}
+else {
+var valid28 = true;
+}
+if(valid28){
+if(data9.position !== undefined && func0.call(data9, "position")){
+let data93 = data9.position;
+const _errs239 = errors;
+if(!(((typeof data93 == "number") && (!(data93 % 1) && !isNaN(data93))) && (isFinite(data93)))){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/position",schemaPath:"#/properties/operations/items/oneOf/4/properties/position/type",keyword:"type",params:{type: "integer"},message:"must be integer"}];
+return false;
+}
+if(errors === _errs239){
+if((typeof data93 == "number") && (isFinite(data93))){
+if(data93 > 9007199254740991 || isNaN(data93)){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/position",schemaPath:"#/properties/operations/items/oneOf/4/properties/position/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"}];
+return false;
+}
+else {
+if(data93 < 1 || isNaN(data93)){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/position",schemaPath:"#/properties/operations/items/oneOf/4/properties/position/minimum",keyword:"minimum",params:{comparison: ">=", limit: 1},message:"must be >= 1"}];
+return false;
+}
+}
+}
+}
+var valid28 = _errs239 === errors;
+}
+else {
+var valid28 = true;
+}
+if(valid28){
+if(data9.modifiedNs !== undefined && func0.call(data9, "modifiedNs")){
+let data94 = data9.modifiedNs;
+const _errs241 = errors;
+if(errors === _errs241){
+if(typeof data94 === "string"){
+if(!pattern39.test(data94)){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/modifiedNs",schemaPath:"#/properties/operations/items/oneOf/4/properties/modifiedNs/pattern",keyword:"pattern",params:{pattern: "^-?[0-9]{1,20}$"},message:"must match pattern \""+"^-?[0-9]{1,20}$"+"\""}];
+return false;
+}
+}
+else {
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/modifiedNs",schemaPath:"#/properties/operations/items/oneOf/4/properties/modifiedNs/type",keyword:"type",params:{type: "string"},message:"must be string"}];
+return false;
+}
+}
+var valid28 = _errs241 === errors;
+}
+else {
+var valid28 = true;
+}
+if(valid28){
+if(data9.unhashed !== undefined && func0.call(data9, "unhashed")){
+let data95 = data9.unhashed;
+const _errs243 = errors;
+if(typeof data95 !== "boolean"){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/unhashed",schemaPath:"#/properties/operations/items/oneOf/4/properties/unhashed/type",keyword:"type",params:{type: "boolean"},message:"must be boolean"}];
+return false;
+}
+if(true !== data95){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/unhashed",schemaPath:"#/properties/operations/items/oneOf/4/properties/unhashed/const",keyword:"const",params:{allowedValue: true},message:"must be equal to constant"}];
+return false;
+}
+var valid28 = _errs243 === errors;
+}
+else {
+var valid28 = true;
+}
+if(valid28){
+if(data9.finding !== undefined && func0.call(data9, "finding")){
+let data96 = data9.finding;
+const _errs245 = errors;
+if(errors === _errs245){
+if(data96 && typeof data96 == "object" && !Array.isArray(data96)){
+let missing15;
+if(((data96.kind === undefined) || (!(func0.call(data96, "kind")))) && (missing15 = "kind")){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/finding",schemaPath:"#/properties/operations/items/oneOf/4/properties/finding/required",keyword:"required",params:{missingProperty: missing15},message:"must have required property '"+missing15+"'"}];
+return false;
+}
+else {
+const _errs247 = errors;
+for(const key17 of Object.keys(data96)){
+if(!((key17 === "kind") || (key17 === "signal"))){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/finding",schemaPath:"#/properties/operations/items/oneOf/4/properties/finding/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key17},message:"must NOT have additional properties"}];
+return false;
+break;
+}
+}
+if(_errs247 === errors){
+if(data96.kind !== undefined && func0.call(data96, "kind")){
+let data97 = data96.kind;
+const _errs248 = errors;
+if(typeof data97 !== "string"){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/finding/kind",schemaPath:"#/properties/operations/items/oneOf/4/properties/finding/properties/kind/type",keyword:"type",params:{type: "string"},message:"must be string"}];
+return false;
+}
+if(!((data97 === "crash") || (data97 === "hang"))){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/finding/kind",schemaPath:"#/properties/operations/items/oneOf/4/properties/finding/properties/kind/enum",keyword:"enum",params:{allowedValues: schema31.properties.operations.items.oneOf[4].properties.finding.properties.kind.enum},message:"must be equal to one of the allowed values"}];
+return false;
+}
+var valid33 = _errs248 === errors;
+}
+else {
+var valid33 = true;
+}
+if(valid33){
+if(data96.signal !== undefined && func0.call(data96, "signal")){
+let data98 = data96.signal;
+const _errs250 = errors;
+if(errors === _errs250){
+if(typeof data98 === "string"){
+if(!pattern10.test(data98)){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/finding/signal",schemaPath:"#/properties/operations/items/oneOf/4/properties/finding/properties/signal/pattern",keyword:"pattern",params:{pattern: "^SIG[A-Z0-9+-]{1,16}$"},message:"must match pattern \""+"^SIG[A-Z0-9+-]{1,16}$"+"\""}];
+return false;
+}
+}
+else {
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/finding/signal",schemaPath:"#/properties/operations/items/oneOf/4/properties/finding/properties/signal/type",keyword:"type",params:{type: "string"},message:"must be string"}];
+return false;
+}
+}
+var valid33 = _errs250 === errors;
+}
+else {
+var valid33 = true;
+}
+}
+}
+}
+}
+else {
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/finding",schemaPath:"#/properties/operations/items/oneOf/4/properties/finding/type",keyword:"type",params:{type: "object"},message:"must be object"}];
+return false;
+}
+}
+var valid28 = _errs245 === errors;
+}
+else {
+var valid28 = true;
+}
+if(valid28){
+if(data9.rank !== undefined && func0.call(data9, "rank")){
+let data99 = data9.rank;
+const _errs252 = errors;
+if(!(((typeof data99 == "number") && (!(data99 % 1) && !isNaN(data99))) && (isFinite(data99)))){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/rank",schemaPath:"#/properties/operations/items/oneOf/4/properties/rank/type",keyword:"type",params:{type: "integer"},message:"must be integer"}];
+return false;
+}
+if(errors === _errs252){
+if((typeof data99 == "number") && (isFinite(data99))){
+if(data99 > 255 || isNaN(data99)){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/rank",schemaPath:"#/properties/operations/items/oneOf/4/properties/rank/maximum",keyword:"maximum",params:{comparison: "<=", limit: 255},message:"must be <= 255"}];
+return false;
+}
+else {
+if(data99 < 0 || isNaN(data99)){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/rank",schemaPath:"#/properties/operations/items/oneOf/4/properties/rank/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"}];
+return false;
+}
+}
+}
+}
+var valid28 = _errs252 === errors;
+}
+else {
+var valid28 = true;
+}
+if(valid28){
+if(data9.needs !== undefined && func0.call(data9, "needs")){
+let data100 = data9.needs;
+const _errs254 = errors;
+if(errors === _errs254){
+if(data100 && typeof data100 == "object" && !Array.isArray(data100)){
+const _errs256 = errors;
+for(const key18 of Object.keys(data100)){
+if(!((((key18 === "cpus") || (key18 === "memoryBytes")) || (key18 === "gpus")) || (key18 === "timeoutMs"))){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/needs",schemaPath:"#/properties/operations/items/oneOf/4/properties/needs/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key18},message:"must NOT have additional properties"}];
+return false;
+break;
+}
+}
+if(_errs256 === errors){
+if(data100.cpus !== undefined && func0.call(data100, "cpus")){
+let data101 = data100.cpus;
+const _errs257 = errors;
+if(errors === _errs257){
+if((typeof data101 == "number") && (isFinite(data101))){
+if(data101 <= 0 || isNaN(data101)){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/needs/cpus",schemaPath:"#/properties/operations/items/oneOf/4/properties/needs/properties/cpus/exclusiveMinimum",keyword:"exclusiveMinimum",params:{comparison: ">", limit: 0},message:"must be > 0"}];
+return false;
+}
+}
+else {
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/needs/cpus",schemaPath:"#/properties/operations/items/oneOf/4/properties/needs/properties/cpus/type",keyword:"type",params:{type: "number"},message:"must be number"}];
+return false;
+}
+}
+var valid34 = _errs257 === errors;
+}
+else {
+var valid34 = true;
+}
+if(valid34){
+if(data100.memoryBytes !== undefined && func0.call(data100, "memoryBytes")){
+let data102 = data100.memoryBytes;
+const _errs259 = errors;
+if(!(((typeof data102 == "number") && (!(data102 % 1) && !isNaN(data102))) && (isFinite(data102)))){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/needs/memoryBytes",schemaPath:"#/properties/operations/items/oneOf/4/properties/needs/properties/memoryBytes/type",keyword:"type",params:{type: "integer"},message:"must be integer"}];
+return false;
+}
+if(errors === _errs259){
+if((typeof data102 == "number") && (isFinite(data102))){
+if(data102 > 9007199254740991 || isNaN(data102)){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/needs/memoryBytes",schemaPath:"#/properties/operations/items/oneOf/4/properties/needs/properties/memoryBytes/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"}];
+return false;
+}
+else {
+if(data102 < 1 || isNaN(data102)){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/needs/memoryBytes",schemaPath:"#/properties/operations/items/oneOf/4/properties/needs/properties/memoryBytes/minimum",keyword:"minimum",params:{comparison: ">=", limit: 1},message:"must be >= 1"}];
+return false;
+}
+}
+}
+}
+var valid34 = _errs259 === errors;
+}
+else {
+var valid34 = true;
+}
+if(valid34){
+if(data100.gpus !== undefined && func0.call(data100, "gpus")){
+let data103 = data100.gpus;
+const _errs261 = errors;
+if(!(((typeof data103 == "number") && (!(data103 % 1) && !isNaN(data103))) && (isFinite(data103)))){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/needs/gpus",schemaPath:"#/properties/operations/items/oneOf/4/properties/needs/properties/gpus/type",keyword:"type",params:{type: "integer"},message:"must be integer"}];
+return false;
+}
+if(errors === _errs261){
+if((typeof data103 == "number") && (isFinite(data103))){
+if(data103 > 65535 || isNaN(data103)){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/needs/gpus",schemaPath:"#/properties/operations/items/oneOf/4/properties/needs/properties/gpus/maximum",keyword:"maximum",params:{comparison: "<=", limit: 65535},message:"must be <= 65535"}];
+return false;
+}
+else {
+if(data103 < 0 || isNaN(data103)){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/needs/gpus",schemaPath:"#/properties/operations/items/oneOf/4/properties/needs/properties/gpus/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"}];
+return false;
+}
+}
+}
+}
+var valid34 = _errs261 === errors;
+}
+else {
+var valid34 = true;
+}
+if(valid34){
+if(data100.timeoutMs !== undefined && func0.call(data100, "timeoutMs")){
+let data104 = data100.timeoutMs;
+const _errs263 = errors;
+if(!(((typeof data104 == "number") && (!(data104 % 1) && !isNaN(data104))) && (isFinite(data104)))){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/needs/timeoutMs",schemaPath:"#/properties/operations/items/oneOf/4/properties/needs/properties/timeoutMs/type",keyword:"type",params:{type: "integer"},message:"must be integer"}];
+return false;
+}
+if(errors === _errs263){
+if((typeof data104 == "number") && (isFinite(data104))){
+if(data104 > 9007199254740991 || isNaN(data104)){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/needs/timeoutMs",schemaPath:"#/properties/operations/items/oneOf/4/properties/needs/properties/timeoutMs/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"}];
+return false;
+}
+else {
+if(data104 < 0 || isNaN(data104)){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/needs/timeoutMs",schemaPath:"#/properties/operations/items/oneOf/4/properties/needs/properties/timeoutMs/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"}];
+return false;
+}
+}
+}
+}
+var valid34 = _errs263 === errors;
+}
+else {
+var valid34 = true;
+}
+}
+}
+}
+}
+}
+else {
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/needs",schemaPath:"#/properties/operations/items/oneOf/4/properties/needs/type",keyword:"type",params:{type: "object"},message:"must be object"}];
+return false;
+}
+}
+var valid28 = _errs254 === errors;
+}
+else {
+var valid28 = true;
+}
+if(valid28){
+if(data9.features !== undefined && func0.call(data9, "features")){
+let data105 = data9.features;
+const _errs265 = errors;
+if(errors === _errs265){
+if(Array.isArray(data105)){
+if(data105.length > 16777216){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/features",schemaPath:"#/properties/operations/items/oneOf/4/properties/features/maxItems",keyword:"maxItems",params:{limit: 16777216},message:"must NOT have more than 16777216 items"}];
+return false;
+}
+else {
+var valid35 = true;
+const len4 = data105.length;
+for(let i4=0; i4<len4; i4++){
+let data106 = data105[i4];
+const _errs267 = errors;
+if(!(((typeof data106 == "number") && (!(data106 % 1) && !isNaN(data106))) && (isFinite(data106)))){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/features/" + i4,schemaPath:"#/properties/operations/items/oneOf/4/properties/features/items/type",keyword:"type",params:{type: "integer"},message:"must be integer"}];
+return false;
+}
+if(errors === _errs267){
+if((typeof data106 == "number") && (isFinite(data106))){
+if(data106 > 9007199254740991 || isNaN(data106)){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/features/" + i4,schemaPath:"#/properties/operations/items/oneOf/4/properties/features/items/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"}];
+return false;
+}
+else {
+if(data106 < 0 || isNaN(data106)){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/features/" + i4,schemaPath:"#/properties/operations/items/oneOf/4/properties/features/items/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"}];
+return false;
+}
+}
+}
+}
+var valid35 = _errs267 === errors;
+if(!valid35){
+break;
+}
+}
+}
+}
+else {
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/features",schemaPath:"#/properties/operations/items/oneOf/4/properties/features/type",keyword:"type",params:{type: "array"},message:"must be array"}];
+return false;
+}
+}
+var valid28 = _errs265 === errors;
+}
+else {
+var valid28 = true;
+}
+}
+}
+}
+}
+}
+}
+}
+}
 }
 }
 }
@@ -2822,47 +3695,47 @@ props0 = true;
 }
 }
 else if(tag0 === "again"){
-const _errs213 = errors;
-if(errors === _errs213){
+const _errs269 = errors;
+if(errors === _errs269){
 if(data9 && typeof data9 == "object" && !Array.isArray(data9)){
-let missing15;
-if(((((((((data9.kind === undefined) || (!(func0.call(data9, "kind")))) && (missing15 = "kind")) || (((data9.item === undefined) || (!(func0.call(data9, "item")))) && (missing15 = "item"))) || (((data9.token === undefined) || (!(func0.call(data9, "token")))) && (missing15 = "token"))) || (((data9.name === undefined) || (!(func0.call(data9, "name")))) && (missing15 = "name"))) || (((data9.bytes === undefined) || (!(func0.call(data9, "bytes")))) && (missing15 = "bytes"))) || (((data9.parent === undefined) || (!(func0.call(data9, "parent")))) && (missing15 = "parent"))) || (((data9.adopted === undefined) || (!(func0.call(data9, "adopted")))) && (missing15 = "adopted"))){
-validate20.errors = [{instancePath:instancePath+"/operations/" + i0,schemaPath:"#/properties/operations/items/oneOf/5/required",keyword:"required",params:{missingProperty: missing15},message:"must have required property '"+missing15+"'"}];
+let missing16;
+if(((((((((data9.kind === undefined) || (!(func0.call(data9, "kind")))) && (missing16 = "kind")) || (((data9.item === undefined) || (!(func0.call(data9, "item")))) && (missing16 = "item"))) || (((data9.token === undefined) || (!(func0.call(data9, "token")))) && (missing16 = "token"))) || (((data9.name === undefined) || (!(func0.call(data9, "name")))) && (missing16 = "name"))) || (((data9.bytes === undefined) || (!(func0.call(data9, "bytes")))) && (missing16 = "bytes"))) || (((data9.parent === undefined) || (!(func0.call(data9, "parent")))) && (missing16 = "parent"))) || (((data9.adopted === undefined) || (!(func0.call(data9, "adopted")))) && (missing16 = "adopted"))){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0,schemaPath:"#/properties/operations/items/oneOf/5/required",keyword:"required",params:{missingProperty: missing16},message:"must have required property '"+missing16+"'"}];
 return false;
 }
 else {
-const _errs215 = errors;
-for(const key15 of Object.keys(data9)){
-if(!(func0.call(schema31.properties.operations.items.oneOf[5].properties, key15))){
-validate20.errors = [{instancePath:instancePath+"/operations/" + i0,schemaPath:"#/properties/operations/items/oneOf/5/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key15},message:"must NOT have additional properties"}];
+const _errs271 = errors;
+for(const key19 of Object.keys(data9)){
+if(!(func0.call(schema31.properties.operations.items.oneOf[5].properties, key19))){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0,schemaPath:"#/properties/operations/items/oneOf/5/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key19},message:"must NOT have additional properties"}];
 return false;
 break;
 }
 }
-if(_errs215 === errors){
+if(_errs271 === errors){
 if(data9.kind !== undefined && func0.call(data9, "kind")){
-let data81 = data9.kind;
-const _errs216 = errors;
-if(typeof data81 !== "string"){
+let data107 = data9.kind;
+const _errs272 = errors;
+if(typeof data107 !== "string"){
 validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/kind",schemaPath:"#/properties/operations/items/oneOf/5/properties/kind/type",keyword:"type",params:{type: "string"},message:"must be string"}];
 return false;
 }
-if("again" !== data81){
+if("again" !== data107){
 validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/kind",schemaPath:"#/properties/operations/items/oneOf/5/properties/kind/const",keyword:"const",params:{allowedValue: "again"},message:"must be equal to constant"}];
 return false;
 }
-var valid32 = _errs216 === errors;
+var valid37 = _errs272 === errors;
 }
 else {
-var valid32 = true;
+var valid37 = true;
 }
-if(valid32){
+if(valid37){
 if(data9.item !== undefined && func0.call(data9, "item")){
-let data82 = data9.item;
-const _errs218 = errors;
-if(errors === _errs218){
-if(typeof data82 === "string"){
-if(!pattern4.test(data82)){
+let data108 = data9.item;
+const _errs274 = errors;
+if(errors === _errs274){
+if(typeof data108 === "string"){
+if(!pattern4.test(data108)){
 validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/item",schemaPath:"#/properties/operations/items/oneOf/5/properties/item/pattern",keyword:"pattern",params:{pattern: "^[0-9a-f]{64}$"},message:"must match pattern \""+"^[0-9a-f]{64}$"+"\""}];
 return false;
 }
@@ -2872,19 +3745,19 @@ validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/item",sche
 return false;
 }
 }
-var valid32 = _errs218 === errors;
+var valid37 = _errs274 === errors;
 }
 else {
-var valid32 = true;
+var valid37 = true;
 }
-if(valid32){
+if(valid37){
 if(data9.name !== undefined && func0.call(data9, "name")){
-let data83 = data9.name;
-const _errs220 = errors;
-const _errs221 = errors;
-let valid33 = false;
-const _errs222 = errors;
-if(data83 !== null){
+let data109 = data9.name;
+const _errs276 = errors;
+const _errs277 = errors;
+let valid38 = false;
+const _errs278 = errors;
+if(data109 !== null){
 const err26 = {instancePath:instancePath+"/operations/" + i0+"/name",schemaPath:"#/properties/operations/items/oneOf/5/properties/name/anyOf/0/type",keyword:"type",params:{type: "null"},message:"must be null"};
 if(vErrors === null){
 vErrors = [err26];
@@ -2894,12 +3767,12 @@ vErrors.push(err26);
 }
 errors++;
 }
-var _valid6 = _errs222 === errors;
-valid33 = valid33 || _valid6;
-const _errs224 = errors;
-if(errors === _errs224){
-if(typeof data83 === "string"){
-if(!pattern14.test(data83)){
+var _valid6 = _errs278 === errors;
+valid38 = valid38 || _valid6;
+const _errs280 = errors;
+if(errors === _errs280){
+if(typeof data109 === "string"){
+if(!pattern14.test(data109)){
 const err27 = {instancePath:instancePath+"/operations/" + i0+"/name",schemaPath:"#/properties/operations/items/oneOf/5/properties/name/anyOf/1/pattern",keyword:"pattern",params:{pattern: "^[^\\u0000]{1,4096}$"},message:"must match pattern \""+"^[^\\u0000]{1,4096}$"+"\""};
 if(vErrors === null){
 vErrors = [err27];
@@ -2921,9 +3794,9 @@ vErrors.push(err28);
 errors++;
 }
 }
-var _valid6 = _errs224 === errors;
-valid33 = valid33 || _valid6;
-if(!valid33){
+var _valid6 = _errs280 === errors;
+valid38 = valid38 || _valid6;
+if(!valid38){
 const err29 = {instancePath:instancePath+"/operations/" + i0+"/name",schemaPath:"#/properties/operations/items/oneOf/5/properties/name/anyOf",keyword:"anyOf",params:{},message:"must match a schema in anyOf"};
 if(vErrors === null){
 vErrors = [err29];
@@ -2936,56 +3809,56 @@ validate20.errors = vErrors;
 return false;
 }
 else {
-errors = _errs221;
+errors = _errs277;
 if(vErrors !== null){
-if(_errs221){
-vErrors.length = _errs221;
+if(_errs277){
+vErrors.length = _errs277;
 }
 else {
 vErrors = null;
 }
 }
 }
-var valid32 = _errs220 === errors;
+var valid37 = _errs276 === errors;
 }
 else {
-var valid32 = true;
+var valid37 = true;
 }
-if(valid32){
+if(valid37){
 if(data9.bytes !== undefined && func0.call(data9, "bytes")){
-let data84 = data9.bytes;
-const _errs226 = errors;
-if(!(((typeof data84 == "number") && (!(data84 % 1) && !isNaN(data84))) && (isFinite(data84)))){
+let data110 = data9.bytes;
+const _errs282 = errors;
+if(!(((typeof data110 == "number") && (!(data110 % 1) && !isNaN(data110))) && (isFinite(data110)))){
 validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/bytes",schemaPath:"#/properties/operations/items/oneOf/5/properties/bytes/type",keyword:"type",params:{type: "integer"},message:"must be integer"}];
 return false;
 }
-if(errors === _errs226){
-if((typeof data84 == "number") && (isFinite(data84))){
-if(data84 > 9007199254740991 || isNaN(data84)){
+if(errors === _errs282){
+if((typeof data110 == "number") && (isFinite(data110))){
+if(data110 > 9007199254740991 || isNaN(data110)){
 validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/bytes",schemaPath:"#/properties/operations/items/oneOf/5/properties/bytes/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"}];
 return false;
 }
 else {
-if(data84 < 0 || isNaN(data84)){
+if(data110 < 0 || isNaN(data110)){
 validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/bytes",schemaPath:"#/properties/operations/items/oneOf/5/properties/bytes/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"}];
 return false;
 }
 }
 }
 }
-var valid32 = _errs226 === errors;
+var valid37 = _errs282 === errors;
 }
 else {
-var valid32 = true;
+var valid37 = true;
 }
-if(valid32){
+if(valid37){
 if(data9.parent !== undefined && func0.call(data9, "parent")){
-let data85 = data9.parent;
-const _errs228 = errors;
-const _errs229 = errors;
-let valid34 = false;
-const _errs230 = errors;
-if(data85 !== null){
+let data111 = data9.parent;
+const _errs284 = errors;
+const _errs285 = errors;
+let valid39 = false;
+const _errs286 = errors;
+if(data111 !== null){
 const err30 = {instancePath:instancePath+"/operations/" + i0+"/parent",schemaPath:"#/properties/operations/items/oneOf/5/properties/parent/anyOf/0/type",keyword:"type",params:{type: "null"},message:"must be null"};
 if(vErrors === null){
 vErrors = [err30];
@@ -2995,12 +3868,12 @@ vErrors.push(err30);
 }
 errors++;
 }
-var _valid7 = _errs230 === errors;
-valid34 = valid34 || _valid7;
-const _errs232 = errors;
-if(errors === _errs232){
-if(typeof data85 === "string"){
-if(!pattern4.test(data85)){
+var _valid7 = _errs286 === errors;
+valid39 = valid39 || _valid7;
+const _errs288 = errors;
+if(errors === _errs288){
+if(typeof data111 === "string"){
+if(!pattern4.test(data111)){
 const err31 = {instancePath:instancePath+"/operations/" + i0+"/parent",schemaPath:"#/properties/operations/items/oneOf/5/properties/parent/anyOf/1/pattern",keyword:"pattern",params:{pattern: "^[0-9a-f]{64}$"},message:"must match pattern \""+"^[0-9a-f]{64}$"+"\""};
 if(vErrors === null){
 vErrors = [err31];
@@ -3022,9 +3895,9 @@ vErrors.push(err32);
 errors++;
 }
 }
-var _valid7 = _errs232 === errors;
-valid34 = valid34 || _valid7;
-if(!valid34){
+var _valid7 = _errs288 === errors;
+valid39 = valid39 || _valid7;
+if(!valid39){
 const err33 = {instancePath:instancePath+"/operations/" + i0+"/parent",schemaPath:"#/properties/operations/items/oneOf/5/properties/parent/anyOf",keyword:"anyOf",params:{},message:"must match a schema in anyOf"};
 if(vErrors === null){
 vErrors = [err33];
@@ -3037,40 +3910,40 @@ validate20.errors = vErrors;
 return false;
 }
 else {
-errors = _errs229;
+errors = _errs285;
 if(vErrors !== null){
-if(_errs229){
-vErrors.length = _errs229;
+if(_errs285){
+vErrors.length = _errs285;
 }
 else {
 vErrors = null;
 }
 }
 }
-var valid32 = _errs228 === errors;
+var valid37 = _errs284 === errors;
 }
 else {
-var valid32 = true;
+var valid37 = true;
 }
-if(valid32){
+if(valid37){
 if(data9.adopted !== undefined && func0.call(data9, "adopted")){
-const _errs234 = errors;
+const _errs290 = errors;
 if(typeof data9.adopted !== "boolean"){
 validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/adopted",schemaPath:"#/properties/operations/items/oneOf/5/properties/adopted/type",keyword:"type",params:{type: "boolean"},message:"must be boolean"}];
 return false;
 }
-var valid32 = _errs234 === errors;
+var valid37 = _errs290 === errors;
 }
 else {
-var valid32 = true;
+var valid37 = true;
 }
-if(valid32){
+if(valid37){
 if(data9.content !== undefined && func0.call(data9, "content")){
-let data87 = data9.content;
-const _errs236 = errors;
-if(errors === _errs236){
-if(typeof data87 === "string"){
-if(!pattern4.test(data87)){
+let data113 = data9.content;
+const _errs292 = errors;
+if(errors === _errs292){
+if(typeof data113 === "string"){
+if(!pattern4.test(data113)){
 validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/content",schemaPath:"#/properties/operations/items/oneOf/5/properties/content/pattern",keyword:"pattern",params:{pattern: "^[0-9a-f]{64}$"},message:"must match pattern \""+"^[0-9a-f]{64}$"+"\""}];
 return false;
 }
@@ -3080,108 +3953,108 @@ validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/content",s
 return false;
 }
 }
-var valid32 = _errs236 === errors;
+var valid37 = _errs292 === errors;
 }
 else {
-var valid32 = true;
+var valid37 = true;
 }
-if(valid32){
+if(valid37){
 if(data9.stored !== undefined && func0.call(data9, "stored")){
-const _errs238 = errors;
+const _errs294 = errors;
 if(typeof data9.stored !== "boolean"){
 validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/stored",schemaPath:"#/properties/operations/items/oneOf/5/properties/stored/type",keyword:"type",params:{type: "boolean"},message:"must be boolean"}];
 return false;
 }
-var valid32 = _errs238 === errors;
+var valid37 = _errs294 === errors;
 }
 else {
-var valid32 = true;
+var valid37 = true;
 }
-if(valid32){
+if(valid37){
 if(data9.parameters !== undefined && func0.call(data9, "parameters")){
-let data89 = data9.parameters;
-const _errs240 = errors;
-if(errors === _errs240){
-if(Array.isArray(data89)){
-if(data89.length > 256){
+let data115 = data9.parameters;
+const _errs296 = errors;
+if(errors === _errs296){
+if(Array.isArray(data115)){
+if(data115.length > 256){
 validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/parameters",schemaPath:"#/properties/operations/items/oneOf/5/properties/parameters/maxItems",keyword:"maxItems",params:{limit: 256},message:"must NOT have more than 256 items"}];
 return false;
 }
 else {
-var valid35 = true;
-const len4 = data89.length;
-for(let i4=0; i4<len4; i4++){
-let data90 = data89[i4];
-const _errs242 = errors;
-if(errors === _errs242){
-if(data90 && typeof data90 == "object" && !Array.isArray(data90)){
-let missing16;
-if((((data90.name === undefined) || (!(func0.call(data90, "name")))) && (missing16 = "name")) || (((data90.value === undefined) || (!(func0.call(data90, "value")))) && (missing16 = "value"))){
-validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/parameters/" + i4,schemaPath:"#/properties/operations/items/oneOf/5/properties/parameters/items/required",keyword:"required",params:{missingProperty: missing16},message:"must have required property '"+missing16+"'"}];
+var valid40 = true;
+const len5 = data115.length;
+for(let i5=0; i5<len5; i5++){
+let data116 = data115[i5];
+const _errs298 = errors;
+if(errors === _errs298){
+if(data116 && typeof data116 == "object" && !Array.isArray(data116)){
+let missing17;
+if((((data116.name === undefined) || (!(func0.call(data116, "name")))) && (missing17 = "name")) || (((data116.value === undefined) || (!(func0.call(data116, "value")))) && (missing17 = "value"))){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/parameters/" + i5,schemaPath:"#/properties/operations/items/oneOf/5/properties/parameters/items/required",keyword:"required",params:{missingProperty: missing17},message:"must have required property '"+missing17+"'"}];
 return false;
 }
 else {
-const _errs244 = errors;
-for(const key16 of Object.keys(data90)){
-if(!((key16 === "name") || (key16 === "value"))){
-validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/parameters/" + i4,schemaPath:"#/properties/operations/items/oneOf/5/properties/parameters/items/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key16},message:"must NOT have additional properties"}];
+const _errs300 = errors;
+for(const key20 of Object.keys(data116)){
+if(!((key20 === "name") || (key20 === "value"))){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/parameters/" + i5,schemaPath:"#/properties/operations/items/oneOf/5/properties/parameters/items/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key20},message:"must NOT have additional properties"}];
 return false;
 break;
 }
 }
-if(_errs244 === errors){
-if(data90.name !== undefined && func0.call(data90, "name")){
-let data91 = data90.name;
-const _errs245 = errors;
-if(errors === _errs245){
-if(typeof data91 === "string"){
-if(!pattern16.test(data91)){
-validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/parameters/" + i4+"/name",schemaPath:"#/properties/operations/items/oneOf/5/properties/parameters/items/properties/name/pattern",keyword:"pattern",params:{pattern: "^[^\\u0000]{1,256}$"},message:"must match pattern \""+"^[^\\u0000]{1,256}$"+"\""}];
+if(_errs300 === errors){
+if(data116.name !== undefined && func0.call(data116, "name")){
+let data117 = data116.name;
+const _errs301 = errors;
+if(errors === _errs301){
+if(typeof data117 === "string"){
+if(!pattern16.test(data117)){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/parameters/" + i5+"/name",schemaPath:"#/properties/operations/items/oneOf/5/properties/parameters/items/properties/name/pattern",keyword:"pattern",params:{pattern: "^[^\\u0000]{1,256}$"},message:"must match pattern \""+"^[^\\u0000]{1,256}$"+"\""}];
 return false;
 }
 }
 else {
-validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/parameters/" + i4+"/name",schemaPath:"#/properties/operations/items/oneOf/5/properties/parameters/items/properties/name/type",keyword:"type",params:{type: "string"},message:"must be string"}];
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/parameters/" + i5+"/name",schemaPath:"#/properties/operations/items/oneOf/5/properties/parameters/items/properties/name/type",keyword:"type",params:{type: "string"},message:"must be string"}];
 return false;
 }
 }
-var valid36 = _errs245 === errors;
+var valid41 = _errs301 === errors;
 }
 else {
-var valid36 = true;
+var valid41 = true;
 }
-if(valid36){
-if(data90.value !== undefined && func0.call(data90, "value")){
-let data92 = data90.value;
-const _errs247 = errors;
-if(errors === _errs247){
-if(typeof data92 === "string"){
-if(!pattern17.test(data92)){
-validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/parameters/" + i4+"/value",schemaPath:"#/properties/operations/items/oneOf/5/properties/parameters/items/properties/value/pattern",keyword:"pattern",params:{pattern: "^[^\\u0000]{0,4096}$"},message:"must match pattern \""+"^[^\\u0000]{0,4096}$"+"\""}];
+if(valid41){
+if(data116.value !== undefined && func0.call(data116, "value")){
+let data118 = data116.value;
+const _errs303 = errors;
+if(errors === _errs303){
+if(typeof data118 === "string"){
+if(!pattern17.test(data118)){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/parameters/" + i5+"/value",schemaPath:"#/properties/operations/items/oneOf/5/properties/parameters/items/properties/value/pattern",keyword:"pattern",params:{pattern: "^[^\\u0000]{0,4096}$"},message:"must match pattern \""+"^[^\\u0000]{0,4096}$"+"\""}];
 return false;
 }
 }
 else {
-validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/parameters/" + i4+"/value",schemaPath:"#/properties/operations/items/oneOf/5/properties/parameters/items/properties/value/type",keyword:"type",params:{type: "string"},message:"must be string"}];
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/parameters/" + i5+"/value",schemaPath:"#/properties/operations/items/oneOf/5/properties/parameters/items/properties/value/type",keyword:"type",params:{type: "string"},message:"must be string"}];
 return false;
 }
 }
-var valid36 = _errs247 === errors;
+var valid41 = _errs303 === errors;
 }
 else {
-var valid36 = true;
+var valid41 = true;
 }
 }
 }
 }
 }
 else {
-validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/parameters/" + i4,schemaPath:"#/properties/operations/items/oneOf/5/properties/parameters/items/type",keyword:"type",params:{type: "object"},message:"must be object"}];
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/parameters/" + i5,schemaPath:"#/properties/operations/items/oneOf/5/properties/parameters/items/type",keyword:"type",params:{type: "object"},message:"must be object"}];
 return false;
 }
 }
-var valid35 = _errs242 === errors;
-if(!valid35){
+var valid40 = _errs298 === errors;
+if(!valid40){
 break;
 }
 }
@@ -3192,37 +4065,378 @@ validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/parameters
 return false;
 }
 }
-var valid32 = _errs240 === errors;
+var valid37 = _errs296 === errors;
 }
 else {
-var valid32 = true;
+var valid37 = true;
 }
-if(valid32){
+if(valid37){
 if(data9.token !== undefined && func0.call(data9, "token")){
-let data93 = data9.token;
-const _errs249 = errors;
-if(!(((typeof data93 == "number") && (!(data93 % 1) && !isNaN(data93))) && (isFinite(data93)))){
+let data119 = data9.token;
+const _errs305 = errors;
+if(!(((typeof data119 == "number") && (!(data119 % 1) && !isNaN(data119))) && (isFinite(data119)))){
 validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/token",schemaPath:"#/properties/operations/items/oneOf/5/properties/token/type",keyword:"type",params:{type: "integer"},message:"must be integer"}];
 return false;
 }
-if(errors === _errs249){
-if((typeof data93 == "number") && (isFinite(data93))){
-if(data93 > 9007199254740991 || isNaN(data93)){
+if(errors === _errs305){
+if((typeof data119 == "number") && (isFinite(data119))){
+if(data119 > 9007199254740991 || isNaN(data119)){
 validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/token",schemaPath:"#/properties/operations/items/oneOf/5/properties/token/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"}];
 return false;
 }
 else {
-if(data93 < 0 || isNaN(data93)){
+if(data119 < 0 || isNaN(data119)){
 validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/token",schemaPath:"#/properties/operations/items/oneOf/5/properties/token/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"}];
 return false;
 }
 }
 }
 }
-var valid32 = _errs249 === errors;
+var valid37 = _errs305 === errors;
 }
 else {
-var valid32 = true;
+var valid37 = true;
+}
+if(valid37){
+if(data9.origin !== undefined && func0.call(data9, "origin")){
+let data120 = data9.origin;
+const _errs307 = errors;
+if(errors === _errs307){
+if(typeof data120 === "string"){
+if(!pattern18.test(data120)){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/origin",schemaPath:"#/properties/operations/items/oneOf/5/properties/origin/pattern",keyword:"pattern",params:{pattern: "^[^\\u0000]{1,16384}$"},message:"must match pattern \""+"^[^\\u0000]{1,16384}$"+"\""}];
+return false;
+}
+}
+else {
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/origin",schemaPath:"#/properties/operations/items/oneOf/5/properties/origin/type",keyword:"type",params:{type: "string"},message:"must be string"}];
+return false;
+}
+}
+var valid37 = _errs307 === errors;
+}
+else {
+var valid37 = true;
+}
+if(valid37){
+if(data9.byName !== undefined && func0.call(data9, "byName")){
+let data121 = data9.byName;
+const _errs309 = errors;
+if(typeof data121 !== "boolean"){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/byName",schemaPath:"#/properties/operations/items/oneOf/5/properties/byName/type",keyword:"type",params:{type: "boolean"},message:"must be boolean"}];
+return false;
+}
+if(true !== data121){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/byName",schemaPath:"#/properties/operations/items/oneOf/5/properties/byName/const",keyword:"const",params:{allowedValue: true},message:"must be equal to constant"}];
+return false;
+}
+var valid37 = _errs309 === errors;
+}
+else {
+var valid37 = true;
+}
+if(valid37){
+if(data9.position !== undefined && func0.call(data9, "position")){
+let data122 = data9.position;
+const _errs311 = errors;
+if(!(((typeof data122 == "number") && (!(data122 % 1) && !isNaN(data122))) && (isFinite(data122)))){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/position",schemaPath:"#/properties/operations/items/oneOf/5/properties/position/type",keyword:"type",params:{type: "integer"},message:"must be integer"}];
+return false;
+}
+if(errors === _errs311){
+if((typeof data122 == "number") && (isFinite(data122))){
+if(data122 > 9007199254740991 || isNaN(data122)){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/position",schemaPath:"#/properties/operations/items/oneOf/5/properties/position/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"}];
+return false;
+}
+else {
+if(data122 < 1 || isNaN(data122)){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/position",schemaPath:"#/properties/operations/items/oneOf/5/properties/position/minimum",keyword:"minimum",params:{comparison: ">=", limit: 1},message:"must be >= 1"}];
+return false;
+}
+}
+}
+}
+var valid37 = _errs311 === errors;
+}
+else {
+var valid37 = true;
+}
+if(valid37){
+if(data9.modifiedNs !== undefined && func0.call(data9, "modifiedNs")){
+let data123 = data9.modifiedNs;
+const _errs313 = errors;
+if(errors === _errs313){
+if(typeof data123 === "string"){
+if(!pattern39.test(data123)){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/modifiedNs",schemaPath:"#/properties/operations/items/oneOf/5/properties/modifiedNs/pattern",keyword:"pattern",params:{pattern: "^-?[0-9]{1,20}$"},message:"must match pattern \""+"^-?[0-9]{1,20}$"+"\""}];
+return false;
+}
+}
+else {
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/modifiedNs",schemaPath:"#/properties/operations/items/oneOf/5/properties/modifiedNs/type",keyword:"type",params:{type: "string"},message:"must be string"}];
+return false;
+}
+}
+var valid37 = _errs313 === errors;
+}
+else {
+var valid37 = true;
+}
+if(valid37){
+if(data9.unhashed !== undefined && func0.call(data9, "unhashed")){
+let data124 = data9.unhashed;
+const _errs315 = errors;
+if(typeof data124 !== "boolean"){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/unhashed",schemaPath:"#/properties/operations/items/oneOf/5/properties/unhashed/type",keyword:"type",params:{type: "boolean"},message:"must be boolean"}];
+return false;
+}
+if(true !== data124){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/unhashed",schemaPath:"#/properties/operations/items/oneOf/5/properties/unhashed/const",keyword:"const",params:{allowedValue: true},message:"must be equal to constant"}];
+return false;
+}
+var valid37 = _errs315 === errors;
+}
+else {
+var valid37 = true;
+}
+if(valid37){
+if(data9.finding !== undefined && func0.call(data9, "finding")){
+let data125 = data9.finding;
+const _errs317 = errors;
+if(errors === _errs317){
+if(data125 && typeof data125 == "object" && !Array.isArray(data125)){
+let missing18;
+if(((data125.kind === undefined) || (!(func0.call(data125, "kind")))) && (missing18 = "kind")){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/finding",schemaPath:"#/properties/operations/items/oneOf/5/properties/finding/required",keyword:"required",params:{missingProperty: missing18},message:"must have required property '"+missing18+"'"}];
+return false;
+}
+else {
+const _errs319 = errors;
+for(const key21 of Object.keys(data125)){
+if(!((key21 === "kind") || (key21 === "signal"))){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/finding",schemaPath:"#/properties/operations/items/oneOf/5/properties/finding/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key21},message:"must NOT have additional properties"}];
+return false;
+break;
+}
+}
+if(_errs319 === errors){
+if(data125.kind !== undefined && func0.call(data125, "kind")){
+let data126 = data125.kind;
+const _errs320 = errors;
+if(typeof data126 !== "string"){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/finding/kind",schemaPath:"#/properties/operations/items/oneOf/5/properties/finding/properties/kind/type",keyword:"type",params:{type: "string"},message:"must be string"}];
+return false;
+}
+if(!((data126 === "crash") || (data126 === "hang"))){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/finding/kind",schemaPath:"#/properties/operations/items/oneOf/5/properties/finding/properties/kind/enum",keyword:"enum",params:{allowedValues: schema31.properties.operations.items.oneOf[5].properties.finding.properties.kind.enum},message:"must be equal to one of the allowed values"}];
+return false;
+}
+var valid42 = _errs320 === errors;
+}
+else {
+var valid42 = true;
+}
+if(valid42){
+if(data125.signal !== undefined && func0.call(data125, "signal")){
+let data127 = data125.signal;
+const _errs322 = errors;
+if(errors === _errs322){
+if(typeof data127 === "string"){
+if(!pattern10.test(data127)){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/finding/signal",schemaPath:"#/properties/operations/items/oneOf/5/properties/finding/properties/signal/pattern",keyword:"pattern",params:{pattern: "^SIG[A-Z0-9+-]{1,16}$"},message:"must match pattern \""+"^SIG[A-Z0-9+-]{1,16}$"+"\""}];
+return false;
+}
+}
+else {
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/finding/signal",schemaPath:"#/properties/operations/items/oneOf/5/properties/finding/properties/signal/type",keyword:"type",params:{type: "string"},message:"must be string"}];
+return false;
+}
+}
+var valid42 = _errs322 === errors;
+}
+else {
+var valid42 = true;
+}
+}
+}
+}
+}
+else {
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/finding",schemaPath:"#/properties/operations/items/oneOf/5/properties/finding/type",keyword:"type",params:{type: "object"},message:"must be object"}];
+return false;
+}
+}
+var valid37 = _errs317 === errors;
+}
+else {
+var valid37 = true;
+}
+if(valid37){
+if(data9.rank !== undefined && func0.call(data9, "rank")){
+let data128 = data9.rank;
+const _errs324 = errors;
+if(!(((typeof data128 == "number") && (!(data128 % 1) && !isNaN(data128))) && (isFinite(data128)))){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/rank",schemaPath:"#/properties/operations/items/oneOf/5/properties/rank/type",keyword:"type",params:{type: "integer"},message:"must be integer"}];
+return false;
+}
+if(errors === _errs324){
+if((typeof data128 == "number") && (isFinite(data128))){
+if(data128 > 255 || isNaN(data128)){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/rank",schemaPath:"#/properties/operations/items/oneOf/5/properties/rank/maximum",keyword:"maximum",params:{comparison: "<=", limit: 255},message:"must be <= 255"}];
+return false;
+}
+else {
+if(data128 < 0 || isNaN(data128)){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/rank",schemaPath:"#/properties/operations/items/oneOf/5/properties/rank/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"}];
+return false;
+}
+}
+}
+}
+var valid37 = _errs324 === errors;
+}
+else {
+var valid37 = true;
+}
+if(valid37){
+if(data9.needs !== undefined && func0.call(data9, "needs")){
+let data129 = data9.needs;
+const _errs326 = errors;
+if(errors === _errs326){
+if(data129 && typeof data129 == "object" && !Array.isArray(data129)){
+const _errs328 = errors;
+for(const key22 of Object.keys(data129)){
+if(!((((key22 === "cpus") || (key22 === "memoryBytes")) || (key22 === "gpus")) || (key22 === "timeoutMs"))){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/needs",schemaPath:"#/properties/operations/items/oneOf/5/properties/needs/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key22},message:"must NOT have additional properties"}];
+return false;
+break;
+}
+}
+if(_errs328 === errors){
+if(data129.cpus !== undefined && func0.call(data129, "cpus")){
+let data130 = data129.cpus;
+const _errs329 = errors;
+if(errors === _errs329){
+if((typeof data130 == "number") && (isFinite(data130))){
+if(data130 <= 0 || isNaN(data130)){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/needs/cpus",schemaPath:"#/properties/operations/items/oneOf/5/properties/needs/properties/cpus/exclusiveMinimum",keyword:"exclusiveMinimum",params:{comparison: ">", limit: 0},message:"must be > 0"}];
+return false;
+}
+}
+else {
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/needs/cpus",schemaPath:"#/properties/operations/items/oneOf/5/properties/needs/properties/cpus/type",keyword:"type",params:{type: "number"},message:"must be number"}];
+return false;
+}
+}
+var valid43 = _errs329 === errors;
+}
+else {
+var valid43 = true;
+}
+if(valid43){
+if(data129.memoryBytes !== undefined && func0.call(data129, "memoryBytes")){
+let data131 = data129.memoryBytes;
+const _errs331 = errors;
+if(!(((typeof data131 == "number") && (!(data131 % 1) && !isNaN(data131))) && (isFinite(data131)))){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/needs/memoryBytes",schemaPath:"#/properties/operations/items/oneOf/5/properties/needs/properties/memoryBytes/type",keyword:"type",params:{type: "integer"},message:"must be integer"}];
+return false;
+}
+if(errors === _errs331){
+if((typeof data131 == "number") && (isFinite(data131))){
+if(data131 > 9007199254740991 || isNaN(data131)){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/needs/memoryBytes",schemaPath:"#/properties/operations/items/oneOf/5/properties/needs/properties/memoryBytes/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"}];
+return false;
+}
+else {
+if(data131 < 1 || isNaN(data131)){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/needs/memoryBytes",schemaPath:"#/properties/operations/items/oneOf/5/properties/needs/properties/memoryBytes/minimum",keyword:"minimum",params:{comparison: ">=", limit: 1},message:"must be >= 1"}];
+return false;
+}
+}
+}
+}
+var valid43 = _errs331 === errors;
+}
+else {
+var valid43 = true;
+}
+if(valid43){
+if(data129.gpus !== undefined && func0.call(data129, "gpus")){
+let data132 = data129.gpus;
+const _errs333 = errors;
+if(!(((typeof data132 == "number") && (!(data132 % 1) && !isNaN(data132))) && (isFinite(data132)))){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/needs/gpus",schemaPath:"#/properties/operations/items/oneOf/5/properties/needs/properties/gpus/type",keyword:"type",params:{type: "integer"},message:"must be integer"}];
+return false;
+}
+if(errors === _errs333){
+if((typeof data132 == "number") && (isFinite(data132))){
+if(data132 > 65535 || isNaN(data132)){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/needs/gpus",schemaPath:"#/properties/operations/items/oneOf/5/properties/needs/properties/gpus/maximum",keyword:"maximum",params:{comparison: "<=", limit: 65535},message:"must be <= 65535"}];
+return false;
+}
+else {
+if(data132 < 0 || isNaN(data132)){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/needs/gpus",schemaPath:"#/properties/operations/items/oneOf/5/properties/needs/properties/gpus/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"}];
+return false;
+}
+}
+}
+}
+var valid43 = _errs333 === errors;
+}
+else {
+var valid43 = true;
+}
+if(valid43){
+if(data129.timeoutMs !== undefined && func0.call(data129, "timeoutMs")){
+let data133 = data129.timeoutMs;
+const _errs335 = errors;
+if(!(((typeof data133 == "number") && (!(data133 % 1) && !isNaN(data133))) && (isFinite(data133)))){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/needs/timeoutMs",schemaPath:"#/properties/operations/items/oneOf/5/properties/needs/properties/timeoutMs/type",keyword:"type",params:{type: "integer"},message:"must be integer"}];
+return false;
+}
+if(errors === _errs335){
+if((typeof data133 == "number") && (isFinite(data133))){
+if(data133 > 9007199254740991 || isNaN(data133)){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/needs/timeoutMs",schemaPath:"#/properties/operations/items/oneOf/5/properties/needs/properties/timeoutMs/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"}];
+return false;
+}
+else {
+if(data133 < 0 || isNaN(data133)){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/needs/timeoutMs",schemaPath:"#/properties/operations/items/oneOf/5/properties/needs/properties/timeoutMs/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"}];
+return false;
+}
+}
+}
+}
+var valid43 = _errs335 === errors;
+}
+else {
+var valid43 = true;
+}
+}
+}
+}
+}
+}
+else {
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/needs",schemaPath:"#/properties/operations/items/oneOf/5/properties/needs/type",keyword:"type",params:{type: "object"},message:"must be object"}];
+return false;
+}
+}
+var valid37 = _errs326 === errors;
+}
+else {
+var valid37 = true;
+}
+}
+}
+}
+}
+}
+}
+}
 }
 }
 }
@@ -3246,47 +4460,47 @@ props0 = true;
 }
 }
 else if(tag0 === "withdraw"){
-const _errs251 = errors;
-if(errors === _errs251){
+const _errs337 = errors;
+if(errors === _errs337){
 if(data9 && typeof data9 == "object" && !Array.isArray(data9)){
-let missing17;
-if(((((data9.kind === undefined) || (!(func0.call(data9, "kind")))) && (missing17 = "kind")) || (((data9.item === undefined) || (!(func0.call(data9, "item")))) && (missing17 = "item"))) || (((data9.token === undefined) || (!(func0.call(data9, "token")))) && (missing17 = "token"))){
-validate20.errors = [{instancePath:instancePath+"/operations/" + i0,schemaPath:"#/properties/operations/items/oneOf/6/required",keyword:"required",params:{missingProperty: missing17},message:"must have required property '"+missing17+"'"}];
+let missing19;
+if(((((data9.kind === undefined) || (!(func0.call(data9, "kind")))) && (missing19 = "kind")) || (((data9.item === undefined) || (!(func0.call(data9, "item")))) && (missing19 = "item"))) || (((data9.token === undefined) || (!(func0.call(data9, "token")))) && (missing19 = "token"))){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0,schemaPath:"#/properties/operations/items/oneOf/6/required",keyword:"required",params:{missingProperty: missing19},message:"must have required property '"+missing19+"'"}];
 return false;
 }
 else {
-const _errs253 = errors;
-for(const key17 of Object.keys(data9)){
-if(!(((key17 === "kind") || (key17 === "item")) || (key17 === "token"))){
-validate20.errors = [{instancePath:instancePath+"/operations/" + i0,schemaPath:"#/properties/operations/items/oneOf/6/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key17},message:"must NOT have additional properties"}];
+const _errs339 = errors;
+for(const key23 of Object.keys(data9)){
+if(!(((key23 === "kind") || (key23 === "item")) || (key23 === "token"))){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0,schemaPath:"#/properties/operations/items/oneOf/6/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key23},message:"must NOT have additional properties"}];
 return false;
 break;
 }
 }
-if(_errs253 === errors){
+if(_errs339 === errors){
 if(data9.kind !== undefined && func0.call(data9, "kind")){
-let data94 = data9.kind;
-const _errs254 = errors;
-if(typeof data94 !== "string"){
+let data134 = data9.kind;
+const _errs340 = errors;
+if(typeof data134 !== "string"){
 validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/kind",schemaPath:"#/properties/operations/items/oneOf/6/properties/kind/type",keyword:"type",params:{type: "string"},message:"must be string"}];
 return false;
 }
-if("withdraw" !== data94){
+if("withdraw" !== data134){
 validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/kind",schemaPath:"#/properties/operations/items/oneOf/6/properties/kind/const",keyword:"const",params:{allowedValue: "withdraw"},message:"must be equal to constant"}];
 return false;
 }
-var valid38 = _errs254 === errors;
+var valid45 = _errs340 === errors;
 }
 else {
-var valid38 = true;
+var valid45 = true;
 }
-if(valid38){
+if(valid45){
 if(data9.item !== undefined && func0.call(data9, "item")){
-let data95 = data9.item;
-const _errs256 = errors;
-if(errors === _errs256){
-if(typeof data95 === "string"){
-if(!pattern4.test(data95)){
+let data135 = data9.item;
+const _errs342 = errors;
+if(errors === _errs342){
+if(typeof data135 === "string"){
+if(!pattern4.test(data135)){
 validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/item",schemaPath:"#/properties/operations/items/oneOf/6/properties/item/pattern",keyword:"pattern",params:{pattern: "^[0-9a-f]{64}$"},message:"must match pattern \""+"^[0-9a-f]{64}$"+"\""}];
 return false;
 }
@@ -3296,37 +4510,37 @@ validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/item",sche
 return false;
 }
 }
-var valid38 = _errs256 === errors;
+var valid45 = _errs342 === errors;
 }
 else {
-var valid38 = true;
+var valid45 = true;
 }
-if(valid38){
+if(valid45){
 if(data9.token !== undefined && func0.call(data9, "token")){
-let data96 = data9.token;
-const _errs258 = errors;
-if(!(((typeof data96 == "number") && (!(data96 % 1) && !isNaN(data96))) && (isFinite(data96)))){
+let data136 = data9.token;
+const _errs344 = errors;
+if(!(((typeof data136 == "number") && (!(data136 % 1) && !isNaN(data136))) && (isFinite(data136)))){
 validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/token",schemaPath:"#/properties/operations/items/oneOf/6/properties/token/type",keyword:"type",params:{type: "integer"},message:"must be integer"}];
 return false;
 }
-if(errors === _errs258){
-if((typeof data96 == "number") && (isFinite(data96))){
-if(data96 > 9007199254740991 || isNaN(data96)){
+if(errors === _errs344){
+if((typeof data136 == "number") && (isFinite(data136))){
+if(data136 > 9007199254740991 || isNaN(data136)){
 validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/token",schemaPath:"#/properties/operations/items/oneOf/6/properties/token/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"}];
 return false;
 }
 else {
-if(data96 < 0 || isNaN(data96)){
+if(data136 < 0 || isNaN(data136)){
 validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/token",schemaPath:"#/properties/operations/items/oneOf/6/properties/token/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"}];
 return false;
 }
 }
 }
 }
-var valid38 = _errs258 === errors;
+var valid45 = _errs344 === errors;
 }
 else {
-var valid38 = true;
+var valid45 = true;
 }
 }
 }
@@ -3343,47 +4557,47 @@ props0 = true;
 }
 }
 else if(tag0 === "miss"){
-const _errs260 = errors;
-if(errors === _errs260){
+const _errs346 = errors;
+if(errors === _errs346){
 if(data9 && typeof data9 == "object" && !Array.isArray(data9)){
-let missing18;
-if((((((data9.kind === undefined) || (!(func0.call(data9, "kind")))) && (missing18 = "kind")) || (((data9.item === undefined) || (!(func0.call(data9, "item")))) && (missing18 = "item"))) || (((data9.token === undefined) || (!(func0.call(data9, "token")))) && (missing18 = "token"))) || (((data9.reason === undefined) || (!(func0.call(data9, "reason")))) && (missing18 = "reason"))){
-validate20.errors = [{instancePath:instancePath+"/operations/" + i0,schemaPath:"#/properties/operations/items/oneOf/7/required",keyword:"required",params:{missingProperty: missing18},message:"must have required property '"+missing18+"'"}];
+let missing20;
+if((((((data9.kind === undefined) || (!(func0.call(data9, "kind")))) && (missing20 = "kind")) || (((data9.item === undefined) || (!(func0.call(data9, "item")))) && (missing20 = "item"))) || (((data9.token === undefined) || (!(func0.call(data9, "token")))) && (missing20 = "token"))) || (((data9.reason === undefined) || (!(func0.call(data9, "reason")))) && (missing20 = "reason"))){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0,schemaPath:"#/properties/operations/items/oneOf/7/required",keyword:"required",params:{missingProperty: missing20},message:"must have required property '"+missing20+"'"}];
 return false;
 }
 else {
-const _errs262 = errors;
-for(const key18 of Object.keys(data9)){
-if(!((((key18 === "kind") || (key18 === "item")) || (key18 === "token")) || (key18 === "reason"))){
-validate20.errors = [{instancePath:instancePath+"/operations/" + i0,schemaPath:"#/properties/operations/items/oneOf/7/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key18},message:"must NOT have additional properties"}];
+const _errs348 = errors;
+for(const key24 of Object.keys(data9)){
+if(!(((((key24 === "kind") || (key24 === "item")) || (key24 === "token")) || (key24 === "reason")) || (key24 === "setAside"))){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0,schemaPath:"#/properties/operations/items/oneOf/7/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key24},message:"must NOT have additional properties"}];
 return false;
 break;
 }
 }
-if(_errs262 === errors){
+if(_errs348 === errors){
 if(data9.kind !== undefined && func0.call(data9, "kind")){
-let data97 = data9.kind;
-const _errs263 = errors;
-if(typeof data97 !== "string"){
+let data137 = data9.kind;
+const _errs349 = errors;
+if(typeof data137 !== "string"){
 validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/kind",schemaPath:"#/properties/operations/items/oneOf/7/properties/kind/type",keyword:"type",params:{type: "string"},message:"must be string"}];
 return false;
 }
-if("miss" !== data97){
+if("miss" !== data137){
 validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/kind",schemaPath:"#/properties/operations/items/oneOf/7/properties/kind/const",keyword:"const",params:{allowedValue: "miss"},message:"must be equal to constant"}];
 return false;
 }
-var valid40 = _errs263 === errors;
+var valid47 = _errs349 === errors;
 }
 else {
-var valid40 = true;
+var valid47 = true;
 }
-if(valid40){
+if(valid47){
 if(data9.item !== undefined && func0.call(data9, "item")){
-let data98 = data9.item;
-const _errs265 = errors;
-if(errors === _errs265){
-if(typeof data98 === "string"){
-if(!pattern4.test(data98)){
+let data138 = data9.item;
+const _errs351 = errors;
+if(errors === _errs351){
+if(typeof data138 === "string"){
+if(!pattern4.test(data138)){
 validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/item",schemaPath:"#/properties/operations/items/oneOf/7/properties/item/pattern",keyword:"pattern",params:{pattern: "^[0-9a-f]{64}$"},message:"must match pattern \""+"^[0-9a-f]{64}$"+"\""}];
 return false;
 }
@@ -3393,45 +4607,45 @@ validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/item",sche
 return false;
 }
 }
-var valid40 = _errs265 === errors;
+var valid47 = _errs351 === errors;
 }
 else {
-var valid40 = true;
+var valid47 = true;
 }
-if(valid40){
+if(valid47){
 if(data9.token !== undefined && func0.call(data9, "token")){
-let data99 = data9.token;
-const _errs267 = errors;
-if(!(((typeof data99 == "number") && (!(data99 % 1) && !isNaN(data99))) && (isFinite(data99)))){
+let data139 = data9.token;
+const _errs353 = errors;
+if(!(((typeof data139 == "number") && (!(data139 % 1) && !isNaN(data139))) && (isFinite(data139)))){
 validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/token",schemaPath:"#/properties/operations/items/oneOf/7/properties/token/type",keyword:"type",params:{type: "integer"},message:"must be integer"}];
 return false;
 }
-if(errors === _errs267){
-if((typeof data99 == "number") && (isFinite(data99))){
-if(data99 > 9007199254740991 || isNaN(data99)){
+if(errors === _errs353){
+if((typeof data139 == "number") && (isFinite(data139))){
+if(data139 > 9007199254740991 || isNaN(data139)){
 validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/token",schemaPath:"#/properties/operations/items/oneOf/7/properties/token/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"}];
 return false;
 }
 else {
-if(data99 < 1 || isNaN(data99)){
+if(data139 < 1 || isNaN(data139)){
 validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/token",schemaPath:"#/properties/operations/items/oneOf/7/properties/token/minimum",keyword:"minimum",params:{comparison: ">=", limit: 1},message:"must be >= 1"}];
 return false;
 }
 }
 }
 }
-var valid40 = _errs267 === errors;
+var valid47 = _errs353 === errors;
 }
 else {
-var valid40 = true;
+var valid47 = true;
 }
-if(valid40){
+if(valid47){
 if(data9.reason !== undefined && func0.call(data9, "reason")){
-let data100 = data9.reason;
-const _errs269 = errors;
-if(errors === _errs269){
-if(typeof data100 === "string"){
-if(!pattern44.test(data100)){
+let data140 = data9.reason;
+const _errs355 = errors;
+if(errors === _errs355){
+if(typeof data140 === "string"){
+if(!pattern52.test(data140)){
 validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/reason",schemaPath:"#/properties/operations/items/oneOf/7/properties/reason/pattern",keyword:"pattern",params:{pattern: "^[^\\u0000]{0,512}$"},message:"must match pattern \""+"^[^\\u0000]{0,512}$"+"\""}];
 return false;
 }
@@ -3441,10 +4655,28 @@ validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/reason",sc
 return false;
 }
 }
-var valid40 = _errs269 === errors;
+var valid47 = _errs355 === errors;
 }
 else {
-var valid40 = true;
+var valid47 = true;
+}
+if(valid47){
+if(data9.setAside !== undefined && func0.call(data9, "setAside")){
+let data141 = data9.setAside;
+const _errs357 = errors;
+if(typeof data141 !== "boolean"){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/setAside",schemaPath:"#/properties/operations/items/oneOf/7/properties/setAside/type",keyword:"type",params:{type: "boolean"},message:"must be boolean"}];
+return false;
+}
+if(true !== data141){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/setAside",schemaPath:"#/properties/operations/items/oneOf/7/properties/setAside/const",keyword:"const",params:{allowedValue: true},message:"must be equal to constant"}];
+return false;
+}
+var valid47 = _errs357 === errors;
+}
+else {
+var valid47 = true;
+}
 }
 }
 }
@@ -3462,47 +4694,47 @@ props0 = true;
 }
 }
 else if(tag0 === "fail"){
-const _errs271 = errors;
-if(errors === _errs271){
+const _errs359 = errors;
+if(errors === _errs359){
 if(data9 && typeof data9 == "object" && !Array.isArray(data9)){
-let missing19;
-if((((((((data9.kind === undefined) || (!(func0.call(data9, "kind")))) && (missing19 = "kind")) || (((data9.item === undefined) || (!(func0.call(data9, "item")))) && (missing19 = "item"))) || (((data9.token === undefined) || (!(func0.call(data9, "token")))) && (missing19 = "token"))) || (((data9.reason === undefined) || (!(func0.call(data9, "reason")))) && (missing19 = "reason"))) || (((data9.limit === undefined) || (!(func0.call(data9, "limit")))) && (missing19 = "limit"))) || (((data9.final === undefined) || (!(func0.call(data9, "final")))) && (missing19 = "final"))){
-validate20.errors = [{instancePath:instancePath+"/operations/" + i0,schemaPath:"#/properties/operations/items/oneOf/8/required",keyword:"required",params:{missingProperty: missing19},message:"must have required property '"+missing19+"'"}];
+let missing21;
+if((((((((data9.kind === undefined) || (!(func0.call(data9, "kind")))) && (missing21 = "kind")) || (((data9.item === undefined) || (!(func0.call(data9, "item")))) && (missing21 = "item"))) || (((data9.token === undefined) || (!(func0.call(data9, "token")))) && (missing21 = "token"))) || (((data9.reason === undefined) || (!(func0.call(data9, "reason")))) && (missing21 = "reason"))) || (((data9.limit === undefined) || (!(func0.call(data9, "limit")))) && (missing21 = "limit"))) || (((data9.final === undefined) || (!(func0.call(data9, "final")))) && (missing21 = "final"))){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0,schemaPath:"#/properties/operations/items/oneOf/8/required",keyword:"required",params:{missingProperty: missing21},message:"must have required property '"+missing21+"'"}];
 return false;
 }
 else {
-const _errs273 = errors;
-for(const key19 of Object.keys(data9)){
-if(!((((((((key19 === "kind") || (key19 === "item")) || (key19 === "token")) || (key19 === "reason")) || (key19 === "limit")) || (key19 === "final")) || (key19 === "said")) || (key19 === "result"))){
-validate20.errors = [{instancePath:instancePath+"/operations/" + i0,schemaPath:"#/properties/operations/items/oneOf/8/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key19},message:"must NOT have additional properties"}];
+const _errs361 = errors;
+for(const key25 of Object.keys(data9)){
+if(!((((((((key25 === "kind") || (key25 === "item")) || (key25 === "token")) || (key25 === "reason")) || (key25 === "limit")) || (key25 === "final")) || (key25 === "said")) || (key25 === "result"))){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0,schemaPath:"#/properties/operations/items/oneOf/8/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key25},message:"must NOT have additional properties"}];
 return false;
 break;
 }
 }
-if(_errs273 === errors){
+if(_errs361 === errors){
 if(data9.kind !== undefined && func0.call(data9, "kind")){
-let data101 = data9.kind;
-const _errs274 = errors;
-if(typeof data101 !== "string"){
+let data142 = data9.kind;
+const _errs362 = errors;
+if(typeof data142 !== "string"){
 validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/kind",schemaPath:"#/properties/operations/items/oneOf/8/properties/kind/type",keyword:"type",params:{type: "string"},message:"must be string"}];
 return false;
 }
-if("fail" !== data101){
+if("fail" !== data142){
 validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/kind",schemaPath:"#/properties/operations/items/oneOf/8/properties/kind/const",keyword:"const",params:{allowedValue: "fail"},message:"must be equal to constant"}];
 return false;
 }
-var valid42 = _errs274 === errors;
+var valid49 = _errs362 === errors;
 }
 else {
-var valid42 = true;
+var valid49 = true;
 }
-if(valid42){
+if(valid49){
 if(data9.item !== undefined && func0.call(data9, "item")){
-let data102 = data9.item;
-const _errs276 = errors;
-if(errors === _errs276){
-if(typeof data102 === "string"){
-if(!pattern4.test(data102)){
+let data143 = data9.item;
+const _errs364 = errors;
+if(errors === _errs364){
+if(typeof data143 === "string"){
+if(!pattern4.test(data143)){
 validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/item",schemaPath:"#/properties/operations/items/oneOf/8/properties/item/pattern",keyword:"pattern",params:{pattern: "^[0-9a-f]{64}$"},message:"must match pattern \""+"^[0-9a-f]{64}$"+"\""}];
 return false;
 }
@@ -3512,45 +4744,45 @@ validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/item",sche
 return false;
 }
 }
-var valid42 = _errs276 === errors;
+var valid49 = _errs364 === errors;
 }
 else {
-var valid42 = true;
+var valid49 = true;
 }
-if(valid42){
+if(valid49){
 if(data9.token !== undefined && func0.call(data9, "token")){
-let data103 = data9.token;
-const _errs278 = errors;
-if(!(((typeof data103 == "number") && (!(data103 % 1) && !isNaN(data103))) && (isFinite(data103)))){
+let data144 = data9.token;
+const _errs366 = errors;
+if(!(((typeof data144 == "number") && (!(data144 % 1) && !isNaN(data144))) && (isFinite(data144)))){
 validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/token",schemaPath:"#/properties/operations/items/oneOf/8/properties/token/type",keyword:"type",params:{type: "integer"},message:"must be integer"}];
 return false;
 }
-if(errors === _errs278){
-if((typeof data103 == "number") && (isFinite(data103))){
-if(data103 > 9007199254740991 || isNaN(data103)){
+if(errors === _errs366){
+if((typeof data144 == "number") && (isFinite(data144))){
+if(data144 > 9007199254740991 || isNaN(data144)){
 validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/token",schemaPath:"#/properties/operations/items/oneOf/8/properties/token/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"}];
 return false;
 }
 else {
-if(data103 < 1 || isNaN(data103)){
+if(data144 < 1 || isNaN(data144)){
 validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/token",schemaPath:"#/properties/operations/items/oneOf/8/properties/token/minimum",keyword:"minimum",params:{comparison: ">=", limit: 1},message:"must be >= 1"}];
 return false;
 }
 }
 }
 }
-var valid42 = _errs278 === errors;
+var valid49 = _errs366 === errors;
 }
 else {
-var valid42 = true;
+var valid49 = true;
 }
-if(valid42){
+if(valid49){
 if(data9.reason !== undefined && func0.call(data9, "reason")){
-let data104 = data9.reason;
-const _errs280 = errors;
-if(errors === _errs280){
-if(typeof data104 === "string"){
-if(!pattern44.test(data104)){
+let data145 = data9.reason;
+const _errs368 = errors;
+if(errors === _errs368){
+if(typeof data145 === "string"){
+if(!pattern52.test(data145)){
 validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/reason",schemaPath:"#/properties/operations/items/oneOf/8/properties/reason/pattern",keyword:"pattern",params:{pattern: "^[^\\u0000]{0,512}$"},message:"must match pattern \""+"^[^\\u0000]{0,512}$"+"\""}];
 return false;
 }
@@ -3560,57 +4792,57 @@ validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/reason",sc
 return false;
 }
 }
-var valid42 = _errs280 === errors;
+var valid49 = _errs368 === errors;
 }
 else {
-var valid42 = true;
+var valid49 = true;
 }
-if(valid42){
+if(valid49){
 if(data9.limit !== undefined && func0.call(data9, "limit")){
-let data105 = data9.limit;
-const _errs282 = errors;
-if(!(((typeof data105 == "number") && (!(data105 % 1) && !isNaN(data105))) && (isFinite(data105)))){
+let data146 = data9.limit;
+const _errs370 = errors;
+if(!(((typeof data146 == "number") && (!(data146 % 1) && !isNaN(data146))) && (isFinite(data146)))){
 validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/limit",schemaPath:"#/properties/operations/items/oneOf/8/properties/limit/type",keyword:"type",params:{type: "integer"},message:"must be integer"}];
 return false;
 }
-if(errors === _errs282){
-if((typeof data105 == "number") && (isFinite(data105))){
-if(data105 > 9007199254740991 || isNaN(data105)){
+if(errors === _errs370){
+if((typeof data146 == "number") && (isFinite(data146))){
+if(data146 > 9007199254740991 || isNaN(data146)){
 validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/limit",schemaPath:"#/properties/operations/items/oneOf/8/properties/limit/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"}];
 return false;
 }
 else {
-if(data105 < 1 || isNaN(data105)){
+if(data146 < 1 || isNaN(data146)){
 validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/limit",schemaPath:"#/properties/operations/items/oneOf/8/properties/limit/minimum",keyword:"minimum",params:{comparison: ">=", limit: 1},message:"must be >= 1"}];
 return false;
 }
 }
 }
 }
-var valid42 = _errs282 === errors;
+var valid49 = _errs370 === errors;
 }
 else {
-var valid42 = true;
+var valid49 = true;
 }
-if(valid42){
+if(valid49){
 if(data9.final !== undefined && func0.call(data9, "final")){
-const _errs284 = errors;
+const _errs372 = errors;
 if(typeof data9.final !== "boolean"){
 validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/final",schemaPath:"#/properties/operations/items/oneOf/8/properties/final/type",keyword:"type",params:{type: "boolean"},message:"must be boolean"}];
 return false;
 }
-var valid42 = _errs284 === errors;
+var valid49 = _errs372 === errors;
 }
 else {
-var valid42 = true;
+var valid49 = true;
 }
-if(valid42){
+if(valid49){
 if(data9.said !== undefined && func0.call(data9, "said")){
-let data107 = data9.said;
-const _errs286 = errors;
-if(errors === _errs286){
-if(typeof data107 === "string"){
-if(!pattern47.test(data107)){
+let data148 = data9.said;
+const _errs374 = errors;
+if(errors === _errs374){
+if(typeof data148 === "string"){
+if(!pattern55.test(data148)){
 validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/said",schemaPath:"#/properties/operations/items/oneOf/8/properties/said/pattern",keyword:"pattern",params:{pattern: "^[^\\u0000]{1,200}$"},message:"must match pattern \""+"^[^\\u0000]{1,200}$"+"\""}];
 return false;
 }
@@ -3620,39 +4852,39 @@ validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/said",sche
 return false;
 }
 }
-var valid42 = _errs286 === errors;
+var valid49 = _errs374 === errors;
 }
 else {
-var valid42 = true;
+var valid49 = true;
 }
-if(valid42){
+if(valid49){
 if(data9.result !== undefined && func0.call(data9, "result")){
-let data108 = data9.result;
-const _errs288 = errors;
-if(errors === _errs288){
-if(data108 && typeof data108 == "object" && !Array.isArray(data108)){
-let missing20;
-if(((((((data108.exitStatus === undefined) || (!(func0.call(data108, "exitStatus")))) && (missing20 = "exitStatus")) || (((data108.signal === undefined) || (!(func0.call(data108, "signal")))) && (missing20 = "signal"))) || (((data108.durationMs === undefined) || (!(func0.call(data108, "durationMs")))) && (missing20 = "durationMs"))) || (((data108.stdout === undefined) || (!(func0.call(data108, "stdout")))) && (missing20 = "stdout"))) || (((data108.stderr === undefined) || (!(func0.call(data108, "stderr")))) && (missing20 = "stderr"))){
-validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result",schemaPath:"#/properties/operations/items/oneOf/8/properties/result/required",keyword:"required",params:{missingProperty: missing20},message:"must have required property '"+missing20+"'"}];
+let data149 = data9.result;
+const _errs376 = errors;
+if(errors === _errs376){
+if(data149 && typeof data149 == "object" && !Array.isArray(data149)){
+let missing22;
+if(((((((data149.exitStatus === undefined) || (!(func0.call(data149, "exitStatus")))) && (missing22 = "exitStatus")) || (((data149.signal === undefined) || (!(func0.call(data149, "signal")))) && (missing22 = "signal"))) || (((data149.durationMs === undefined) || (!(func0.call(data149, "durationMs")))) && (missing22 = "durationMs"))) || (((data149.stdout === undefined) || (!(func0.call(data149, "stdout")))) && (missing22 = "stdout"))) || (((data149.stderr === undefined) || (!(func0.call(data149, "stderr")))) && (missing22 = "stderr"))){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result",schemaPath:"#/properties/operations/items/oneOf/8/properties/result/required",keyword:"required",params:{missingProperty: missing22},message:"must have required property '"+missing22+"'"}];
 return false;
 }
 else {
-const _errs290 = errors;
-for(const key20 of Object.keys(data108)){
-if(!(func0.call(schema31.properties.operations.items.oneOf[8].properties.result.properties, key20))){
-validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result",schemaPath:"#/properties/operations/items/oneOf/8/properties/result/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key20},message:"must NOT have additional properties"}];
+const _errs378 = errors;
+for(const key26 of Object.keys(data149)){
+if(!(func0.call(schema31.properties.operations.items.oneOf[8].properties.result.properties, key26))){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result",schemaPath:"#/properties/operations/items/oneOf/8/properties/result/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key26},message:"must NOT have additional properties"}];
 return false;
 break;
 }
 }
-if(_errs290 === errors){
-if(data108.exitStatus !== undefined && func0.call(data108, "exitStatus")){
-let data109 = data108.exitStatus;
-const _errs291 = errors;
-const _errs292 = errors;
-let valid44 = false;
-const _errs293 = errors;
-if(data109 !== null){
+if(_errs378 === errors){
+if(data149.exitStatus !== undefined && func0.call(data149, "exitStatus")){
+let data150 = data149.exitStatus;
+const _errs379 = errors;
+const _errs380 = errors;
+let valid51 = false;
+const _errs381 = errors;
+if(data150 !== null){
 const err34 = {instancePath:instancePath+"/operations/" + i0+"/result/exitStatus",schemaPath:"#/properties/operations/items/oneOf/8/properties/result/properties/exitStatus/anyOf/0/type",keyword:"type",params:{type: "null"},message:"must be null"};
 if(vErrors === null){
 vErrors = [err34];
@@ -3662,10 +4894,10 @@ vErrors.push(err34);
 }
 errors++;
 }
-var _valid8 = _errs293 === errors;
-valid44 = valid44 || _valid8;
-const _errs295 = errors;
-if(!(((typeof data109 == "number") && (!(data109 % 1) && !isNaN(data109))) && (isFinite(data109)))){
+var _valid8 = _errs381 === errors;
+valid51 = valid51 || _valid8;
+const _errs383 = errors;
+if(!(((typeof data150 == "number") && (!(data150 % 1) && !isNaN(data150))) && (isFinite(data150)))){
 const err35 = {instancePath:instancePath+"/operations/" + i0+"/result/exitStatus",schemaPath:"#/properties/operations/items/oneOf/8/properties/result/properties/exitStatus/anyOf/1/type",keyword:"type",params:{type: "integer"},message:"must be integer"};
 if(vErrors === null){
 vErrors = [err35];
@@ -3675,9 +4907,9 @@ vErrors.push(err35);
 }
 errors++;
 }
-if(errors === _errs295){
-if((typeof data109 == "number") && (isFinite(data109))){
-if(data109 > 255 || isNaN(data109)){
+if(errors === _errs383){
+if((typeof data150 == "number") && (isFinite(data150))){
+if(data150 > 255 || isNaN(data150)){
 const err36 = {instancePath:instancePath+"/operations/" + i0+"/result/exitStatus",schemaPath:"#/properties/operations/items/oneOf/8/properties/result/properties/exitStatus/anyOf/1/maximum",keyword:"maximum",params:{comparison: "<=", limit: 255},message:"must be <= 255"};
 if(vErrors === null){
 vErrors = [err36];
@@ -3688,7 +4920,7 @@ vErrors.push(err36);
 errors++;
 }
 else {
-if(data109 < 0 || isNaN(data109)){
+if(data150 < 0 || isNaN(data150)){
 const err37 = {instancePath:instancePath+"/operations/" + i0+"/result/exitStatus",schemaPath:"#/properties/operations/items/oneOf/8/properties/result/properties/exitStatus/anyOf/1/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"};
 if(vErrors === null){
 vErrors = [err37];
@@ -3701,9 +4933,9 @@ errors++;
 }
 }
 }
-var _valid8 = _errs295 === errors;
-valid44 = valid44 || _valid8;
-if(!valid44){
+var _valid8 = _errs383 === errors;
+valid51 = valid51 || _valid8;
+if(!valid51){
 const err38 = {instancePath:instancePath+"/operations/" + i0+"/result/exitStatus",schemaPath:"#/properties/operations/items/oneOf/8/properties/result/properties/exitStatus/anyOf",keyword:"anyOf",params:{},message:"must match a schema in anyOf"};
 if(vErrors === null){
 vErrors = [err38];
@@ -3716,29 +4948,29 @@ validate20.errors = vErrors;
 return false;
 }
 else {
-errors = _errs292;
+errors = _errs380;
 if(vErrors !== null){
-if(_errs292){
-vErrors.length = _errs292;
+if(_errs380){
+vErrors.length = _errs380;
 }
 else {
 vErrors = null;
 }
 }
 }
-var valid43 = _errs291 === errors;
+var valid50 = _errs379 === errors;
 }
 else {
-var valid43 = true;
+var valid50 = true;
 }
-if(valid43){
-if(data108.signal !== undefined && func0.call(data108, "signal")){
-let data110 = data108.signal;
-const _errs297 = errors;
-const _errs298 = errors;
-let valid45 = false;
-const _errs299 = errors;
-if(data110 !== null){
+if(valid50){
+if(data149.signal !== undefined && func0.call(data149, "signal")){
+let data151 = data149.signal;
+const _errs385 = errors;
+const _errs386 = errors;
+let valid52 = false;
+const _errs387 = errors;
+if(data151 !== null){
 const err39 = {instancePath:instancePath+"/operations/" + i0+"/result/signal",schemaPath:"#/properties/operations/items/oneOf/8/properties/result/properties/signal/anyOf/0/type",keyword:"type",params:{type: "null"},message:"must be null"};
 if(vErrors === null){
 vErrors = [err39];
@@ -3748,12 +4980,12 @@ vErrors.push(err39);
 }
 errors++;
 }
-var _valid9 = _errs299 === errors;
-valid45 = valid45 || _valid9;
-const _errs301 = errors;
-if(errors === _errs301){
-if(typeof data110 === "string"){
-if(!pattern10.test(data110)){
+var _valid9 = _errs387 === errors;
+valid52 = valid52 || _valid9;
+const _errs389 = errors;
+if(errors === _errs389){
+if(typeof data151 === "string"){
+if(!pattern10.test(data151)){
 const err40 = {instancePath:instancePath+"/operations/" + i0+"/result/signal",schemaPath:"#/properties/operations/items/oneOf/8/properties/result/properties/signal/anyOf/1/pattern",keyword:"pattern",params:{pattern: "^SIG[A-Z0-9+-]{1,16}$"},message:"must match pattern \""+"^SIG[A-Z0-9+-]{1,16}$"+"\""};
 if(vErrors === null){
 vErrors = [err40];
@@ -3775,9 +5007,9 @@ vErrors.push(err41);
 errors++;
 }
 }
-var _valid9 = _errs301 === errors;
-valid45 = valid45 || _valid9;
-if(!valid45){
+var _valid9 = _errs389 === errors;
+valid52 = valid52 || _valid9;
+if(!valid52){
 const err42 = {instancePath:instancePath+"/operations/" + i0+"/result/signal",schemaPath:"#/properties/operations/items/oneOf/8/properties/result/properties/signal/anyOf",keyword:"anyOf",params:{},message:"must match a schema in anyOf"};
 if(vErrors === null){
 vErrors = [err42];
@@ -3790,102 +5022,102 @@ validate20.errors = vErrors;
 return false;
 }
 else {
-errors = _errs298;
+errors = _errs386;
 if(vErrors !== null){
-if(_errs298){
-vErrors.length = _errs298;
+if(_errs386){
+vErrors.length = _errs386;
 }
 else {
 vErrors = null;
 }
 }
 }
-var valid43 = _errs297 === errors;
+var valid50 = _errs385 === errors;
 }
 else {
-var valid43 = true;
+var valid50 = true;
 }
-if(valid43){
-if(data108.durationMs !== undefined && func0.call(data108, "durationMs")){
-let data111 = data108.durationMs;
-const _errs303 = errors;
-if(!(((typeof data111 == "number") && (!(data111 % 1) && !isNaN(data111))) && (isFinite(data111)))){
+if(valid50){
+if(data149.durationMs !== undefined && func0.call(data149, "durationMs")){
+let data152 = data149.durationMs;
+const _errs391 = errors;
+if(!(((typeof data152 == "number") && (!(data152 % 1) && !isNaN(data152))) && (isFinite(data152)))){
 validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result/durationMs",schemaPath:"#/properties/operations/items/oneOf/8/properties/result/properties/durationMs/type",keyword:"type",params:{type: "integer"},message:"must be integer"}];
 return false;
 }
-if(errors === _errs303){
-if((typeof data111 == "number") && (isFinite(data111))){
-if(data111 > 9007199254740991 || isNaN(data111)){
+if(errors === _errs391){
+if((typeof data152 == "number") && (isFinite(data152))){
+if(data152 > 9007199254740991 || isNaN(data152)){
 validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result/durationMs",schemaPath:"#/properties/operations/items/oneOf/8/properties/result/properties/durationMs/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"}];
 return false;
 }
 else {
-if(data111 < 0 || isNaN(data111)){
+if(data152 < 0 || isNaN(data152)){
 validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result/durationMs",schemaPath:"#/properties/operations/items/oneOf/8/properties/result/properties/durationMs/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"}];
 return false;
 }
 }
 }
 }
-var valid43 = _errs303 === errors;
+var valid50 = _errs391 === errors;
 }
 else {
-var valid43 = true;
+var valid50 = true;
 }
-if(valid43){
-if(data108.stdout !== undefined && func0.call(data108, "stdout")){
-let data112 = data108.stdout;
-const _errs305 = errors;
-if(errors === _errs305){
-if(data112 && typeof data112 == "object" && !Array.isArray(data112)){
-let missing21;
-if((((data112.bytes === undefined) || (!(func0.call(data112, "bytes")))) && (missing21 = "bytes")) || (((data112.sha256 === undefined) || (!(func0.call(data112, "sha256")))) && (missing21 = "sha256"))){
-validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result/stdout",schemaPath:"#/properties/operations/items/oneOf/8/properties/result/properties/stdout/required",keyword:"required",params:{missingProperty: missing21},message:"must have required property '"+missing21+"'"}];
+if(valid50){
+if(data149.stdout !== undefined && func0.call(data149, "stdout")){
+let data153 = data149.stdout;
+const _errs393 = errors;
+if(errors === _errs393){
+if(data153 && typeof data153 == "object" && !Array.isArray(data153)){
+let missing23;
+if((((data153.bytes === undefined) || (!(func0.call(data153, "bytes")))) && (missing23 = "bytes")) || (((data153.sha256 === undefined) || (!(func0.call(data153, "sha256")))) && (missing23 = "sha256"))){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result/stdout",schemaPath:"#/properties/operations/items/oneOf/8/properties/result/properties/stdout/required",keyword:"required",params:{missingProperty: missing23},message:"must have required property '"+missing23+"'"}];
 return false;
 }
 else {
-const _errs307 = errors;
-for(const key21 of Object.keys(data112)){
-if(!((key21 === "bytes") || (key21 === "sha256"))){
-validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result/stdout",schemaPath:"#/properties/operations/items/oneOf/8/properties/result/properties/stdout/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key21},message:"must NOT have additional properties"}];
+const _errs395 = errors;
+for(const key27 of Object.keys(data153)){
+if(!((key27 === "bytes") || (key27 === "sha256"))){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result/stdout",schemaPath:"#/properties/operations/items/oneOf/8/properties/result/properties/stdout/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key27},message:"must NOT have additional properties"}];
 return false;
 break;
 }
 }
-if(_errs307 === errors){
-if(data112.bytes !== undefined && func0.call(data112, "bytes")){
-let data113 = data112.bytes;
-const _errs308 = errors;
-if(!(((typeof data113 == "number") && (!(data113 % 1) && !isNaN(data113))) && (isFinite(data113)))){
+if(_errs395 === errors){
+if(data153.bytes !== undefined && func0.call(data153, "bytes")){
+let data154 = data153.bytes;
+const _errs396 = errors;
+if(!(((typeof data154 == "number") && (!(data154 % 1) && !isNaN(data154))) && (isFinite(data154)))){
 validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result/stdout/bytes",schemaPath:"#/properties/operations/items/oneOf/8/properties/result/properties/stdout/properties/bytes/type",keyword:"type",params:{type: "integer"},message:"must be integer"}];
 return false;
 }
-if(errors === _errs308){
-if((typeof data113 == "number") && (isFinite(data113))){
-if(data113 > 9007199254740991 || isNaN(data113)){
+if(errors === _errs396){
+if((typeof data154 == "number") && (isFinite(data154))){
+if(data154 > 9007199254740991 || isNaN(data154)){
 validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result/stdout/bytes",schemaPath:"#/properties/operations/items/oneOf/8/properties/result/properties/stdout/properties/bytes/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"}];
 return false;
 }
 else {
-if(data113 < 0 || isNaN(data113)){
+if(data154 < 0 || isNaN(data154)){
 validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result/stdout/bytes",schemaPath:"#/properties/operations/items/oneOf/8/properties/result/properties/stdout/properties/bytes/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"}];
 return false;
 }
 }
 }
 }
-var valid46 = _errs308 === errors;
+var valid53 = _errs396 === errors;
 }
 else {
-var valid46 = true;
+var valid53 = true;
 }
-if(valid46){
-if(data112.sha256 !== undefined && func0.call(data112, "sha256")){
-let data114 = data112.sha256;
-const _errs310 = errors;
-if(errors === _errs310){
-if(typeof data114 === "string"){
-if(!pattern4.test(data114)){
+if(valid53){
+if(data153.sha256 !== undefined && func0.call(data153, "sha256")){
+let data155 = data153.sha256;
+const _errs398 = errors;
+if(errors === _errs398){
+if(typeof data155 === "string"){
+if(!pattern4.test(data155)){
 validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result/stdout/sha256",schemaPath:"#/properties/operations/items/oneOf/8/properties/result/properties/stdout/properties/sha256/pattern",keyword:"pattern",params:{pattern: "^[0-9a-f]{64}$"},message:"must match pattern \""+"^[0-9a-f]{64}$"+"\""}];
 return false;
 }
@@ -3895,10 +5127,10 @@ validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result/std
 return false;
 }
 }
-var valid46 = _errs310 === errors;
+var valid53 = _errs398 === errors;
 }
 else {
-var valid46 = true;
+var valid53 = true;
 }
 }
 }
@@ -3909,65 +5141,65 @@ validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result/std
 return false;
 }
 }
-var valid43 = _errs305 === errors;
+var valid50 = _errs393 === errors;
 }
 else {
-var valid43 = true;
+var valid50 = true;
 }
-if(valid43){
-if(data108.stderr !== undefined && func0.call(data108, "stderr")){
-let data115 = data108.stderr;
-const _errs312 = errors;
-if(errors === _errs312){
-if(data115 && typeof data115 == "object" && !Array.isArray(data115)){
-let missing22;
-if((((data115.bytes === undefined) || (!(func0.call(data115, "bytes")))) && (missing22 = "bytes")) || (((data115.sha256 === undefined) || (!(func0.call(data115, "sha256")))) && (missing22 = "sha256"))){
-validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result/stderr",schemaPath:"#/properties/operations/items/oneOf/8/properties/result/properties/stderr/required",keyword:"required",params:{missingProperty: missing22},message:"must have required property '"+missing22+"'"}];
+if(valid50){
+if(data149.stderr !== undefined && func0.call(data149, "stderr")){
+let data156 = data149.stderr;
+const _errs400 = errors;
+if(errors === _errs400){
+if(data156 && typeof data156 == "object" && !Array.isArray(data156)){
+let missing24;
+if((((data156.bytes === undefined) || (!(func0.call(data156, "bytes")))) && (missing24 = "bytes")) || (((data156.sha256 === undefined) || (!(func0.call(data156, "sha256")))) && (missing24 = "sha256"))){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result/stderr",schemaPath:"#/properties/operations/items/oneOf/8/properties/result/properties/stderr/required",keyword:"required",params:{missingProperty: missing24},message:"must have required property '"+missing24+"'"}];
 return false;
 }
 else {
-const _errs314 = errors;
-for(const key22 of Object.keys(data115)){
-if(!((key22 === "bytes") || (key22 === "sha256"))){
-validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result/stderr",schemaPath:"#/properties/operations/items/oneOf/8/properties/result/properties/stderr/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key22},message:"must NOT have additional properties"}];
+const _errs402 = errors;
+for(const key28 of Object.keys(data156)){
+if(!((key28 === "bytes") || (key28 === "sha256"))){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result/stderr",schemaPath:"#/properties/operations/items/oneOf/8/properties/result/properties/stderr/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key28},message:"must NOT have additional properties"}];
 return false;
 break;
 }
 }
-if(_errs314 === errors){
-if(data115.bytes !== undefined && func0.call(data115, "bytes")){
-let data116 = data115.bytes;
-const _errs315 = errors;
-if(!(((typeof data116 == "number") && (!(data116 % 1) && !isNaN(data116))) && (isFinite(data116)))){
+if(_errs402 === errors){
+if(data156.bytes !== undefined && func0.call(data156, "bytes")){
+let data157 = data156.bytes;
+const _errs403 = errors;
+if(!(((typeof data157 == "number") && (!(data157 % 1) && !isNaN(data157))) && (isFinite(data157)))){
 validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result/stderr/bytes",schemaPath:"#/properties/operations/items/oneOf/8/properties/result/properties/stderr/properties/bytes/type",keyword:"type",params:{type: "integer"},message:"must be integer"}];
 return false;
 }
-if(errors === _errs315){
-if((typeof data116 == "number") && (isFinite(data116))){
-if(data116 > 9007199254740991 || isNaN(data116)){
+if(errors === _errs403){
+if((typeof data157 == "number") && (isFinite(data157))){
+if(data157 > 9007199254740991 || isNaN(data157)){
 validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result/stderr/bytes",schemaPath:"#/properties/operations/items/oneOf/8/properties/result/properties/stderr/properties/bytes/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"}];
 return false;
 }
 else {
-if(data116 < 0 || isNaN(data116)){
+if(data157 < 0 || isNaN(data157)){
 validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result/stderr/bytes",schemaPath:"#/properties/operations/items/oneOf/8/properties/result/properties/stderr/properties/bytes/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"}];
 return false;
 }
 }
 }
 }
-var valid47 = _errs315 === errors;
+var valid54 = _errs403 === errors;
 }
 else {
-var valid47 = true;
+var valid54 = true;
 }
-if(valid47){
-if(data115.sha256 !== undefined && func0.call(data115, "sha256")){
-let data117 = data115.sha256;
-const _errs317 = errors;
-if(errors === _errs317){
-if(typeof data117 === "string"){
-if(!pattern4.test(data117)){
+if(valid54){
+if(data156.sha256 !== undefined && func0.call(data156, "sha256")){
+let data158 = data156.sha256;
+const _errs405 = errors;
+if(errors === _errs405){
+if(typeof data158 === "string"){
+if(!pattern4.test(data158)){
 validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result/stderr/sha256",schemaPath:"#/properties/operations/items/oneOf/8/properties/result/properties/stderr/properties/sha256/pattern",keyword:"pattern",params:{pattern: "^[0-9a-f]{64}$"},message:"must match pattern \""+"^[0-9a-f]{64}$"+"\""}];
 return false;
 }
@@ -3977,10 +5209,10 @@ validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result/std
 return false;
 }
 }
-var valid47 = _errs317 === errors;
+var valid54 = _errs405 === errors;
 }
 else {
-var valid47 = true;
+var valid54 = true;
 }
 }
 }
@@ -3991,74 +5223,74 @@ validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result/std
 return false;
 }
 }
-var valid43 = _errs312 === errors;
+var valid50 = _errs400 === errors;
 }
 else {
-var valid43 = true;
+var valid50 = true;
 }
-if(valid43){
-if(data108.timedOut !== undefined && func0.call(data108, "timedOut")){
-const _errs319 = errors;
-if(typeof data108.timedOut !== "boolean"){
+if(valid50){
+if(data149.timedOut !== undefined && func0.call(data149, "timedOut")){
+const _errs407 = errors;
+if(typeof data149.timedOut !== "boolean"){
 validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result/timedOut",schemaPath:"#/properties/operations/items/oneOf/8/properties/result/properties/timedOut/type",keyword:"type",params:{type: "boolean"},message:"must be boolean"}];
 return false;
 }
-var valid43 = _errs319 === errors;
+var valid50 = _errs407 === errors;
 }
 else {
-var valid43 = true;
+var valid50 = true;
 }
-if(valid43){
-if(data108.finding !== undefined && func0.call(data108, "finding")){
-let data119 = data108.finding;
-const _errs321 = errors;
-if(typeof data119 !== "string"){
+if(valid50){
+if(data149.finding !== undefined && func0.call(data149, "finding")){
+let data160 = data149.finding;
+const _errs409 = errors;
+if(typeof data160 !== "string"){
 validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result/finding",schemaPath:"#/properties/operations/items/oneOf/8/properties/result/properties/finding/type",keyword:"type",params:{type: "string"},message:"must be string"}];
 return false;
 }
-if(!(data119 === "crash")){
+if(!(data160 === "crash")){
 validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result/finding",schemaPath:"#/properties/operations/items/oneOf/8/properties/result/properties/finding/enum",keyword:"enum",params:{allowedValues: schema31.properties.operations.items.oneOf[8].properties.result.properties.finding.enum},message:"must be equal to one of the allowed values"}];
 return false;
 }
-var valid43 = _errs321 === errors;
+var valid50 = _errs409 === errors;
 }
 else {
-var valid43 = true;
+var valid50 = true;
 }
-if(valid43){
-if(data108.startedAt !== undefined && func0.call(data108, "startedAt")){
-let data120 = data108.startedAt;
-const _errs323 = errors;
-if(!(((typeof data120 == "number") && (!(data120 % 1) && !isNaN(data120))) && (isFinite(data120)))){
+if(valid50){
+if(data149.startedAt !== undefined && func0.call(data149, "startedAt")){
+let data161 = data149.startedAt;
+const _errs411 = errors;
+if(!(((typeof data161 == "number") && (!(data161 % 1) && !isNaN(data161))) && (isFinite(data161)))){
 validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result/startedAt",schemaPath:"#/properties/operations/items/oneOf/8/properties/result/properties/startedAt/type",keyword:"type",params:{type: "integer"},message:"must be integer"}];
 return false;
 }
-if(errors === _errs323){
-if((typeof data120 == "number") && (isFinite(data120))){
-if(data120 > 9007199254740991 || isNaN(data120)){
+if(errors === _errs411){
+if((typeof data161 == "number") && (isFinite(data161))){
+if(data161 > 9007199254740991 || isNaN(data161)){
 validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result/startedAt",schemaPath:"#/properties/operations/items/oneOf/8/properties/result/properties/startedAt/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"}];
 return false;
 }
 else {
-if(data120 < 0 || isNaN(data120)){
+if(data161 < 0 || isNaN(data161)){
 validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result/startedAt",schemaPath:"#/properties/operations/items/oneOf/8/properties/result/properties/startedAt/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"}];
 return false;
 }
 }
 }
 }
-var valid43 = _errs323 === errors;
+var valid50 = _errs411 === errors;
 }
 else {
-var valid43 = true;
+var valid50 = true;
 }
-if(valid43){
-if(data108.host !== undefined && func0.call(data108, "host")){
-let data121 = data108.host;
-const _errs325 = errors;
-if(errors === _errs325){
-if(typeof data121 === "string"){
-if(!pattern13.test(data121)){
+if(valid50){
+if(data149.host !== undefined && func0.call(data149, "host")){
+let data162 = data149.host;
+const _errs413 = errors;
+if(errors === _errs413){
+if(typeof data162 === "string"){
+if(!pattern13.test(data162)){
 validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result/host",schemaPath:"#/properties/operations/items/oneOf/8/properties/result/properties/host/pattern",keyword:"pattern",params:{pattern: "^[^\\u0000]{1,128}$"},message:"must match pattern \""+"^[^\\u0000]{1,128}$"+"\""}];
 return false;
 }
@@ -4068,72 +5300,72 @@ validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result/hos
 return false;
 }
 }
-var valid43 = _errs325 === errors;
+var valid50 = _errs413 === errors;
 }
 else {
-var valid43 = true;
+var valid50 = true;
 }
-if(valid43){
-if(data108.worker !== undefined && func0.call(data108, "worker")){
-let data122 = data108.worker;
-const _errs327 = errors;
-if(!(((typeof data122 == "number") && (!(data122 % 1) && !isNaN(data122))) && (isFinite(data122)))){
+if(valid50){
+if(data149.worker !== undefined && func0.call(data149, "worker")){
+let data163 = data149.worker;
+const _errs415 = errors;
+if(!(((typeof data163 == "number") && (!(data163 % 1) && !isNaN(data163))) && (isFinite(data163)))){
 validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result/worker",schemaPath:"#/properties/operations/items/oneOf/8/properties/result/properties/worker/type",keyword:"type",params:{type: "integer"},message:"must be integer"}];
 return false;
 }
-if(errors === _errs327){
-if((typeof data122 == "number") && (isFinite(data122))){
-if(data122 > 65535 || isNaN(data122)){
+if(errors === _errs415){
+if((typeof data163 == "number") && (isFinite(data163))){
+if(data163 > 65535 || isNaN(data163)){
 validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result/worker",schemaPath:"#/properties/operations/items/oneOf/8/properties/result/properties/worker/maximum",keyword:"maximum",params:{comparison: "<=", limit: 65535},message:"must be <= 65535"}];
 return false;
 }
 else {
-if(data122 < 1 || isNaN(data122)){
+if(data163 < 1 || isNaN(data163)){
 validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result/worker",schemaPath:"#/properties/operations/items/oneOf/8/properties/result/properties/worker/minimum",keyword:"minimum",params:{comparison: ">=", limit: 1},message:"must be >= 1"}];
 return false;
 }
 }
 }
 }
-var valid43 = _errs327 === errors;
+var valid50 = _errs415 === errors;
 }
 else {
-var valid43 = true;
+var valid50 = true;
 }
-if(valid43){
-if(data108.attempts !== undefined && func0.call(data108, "attempts")){
-let data123 = data108.attempts;
-const _errs329 = errors;
-if(!(((typeof data123 == "number") && (!(data123 % 1) && !isNaN(data123))) && (isFinite(data123)))){
+if(valid50){
+if(data149.attempts !== undefined && func0.call(data149, "attempts")){
+let data164 = data149.attempts;
+const _errs417 = errors;
+if(!(((typeof data164 == "number") && (!(data164 % 1) && !isNaN(data164))) && (isFinite(data164)))){
 validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result/attempts",schemaPath:"#/properties/operations/items/oneOf/8/properties/result/properties/attempts/type",keyword:"type",params:{type: "integer"},message:"must be integer"}];
 return false;
 }
-if(errors === _errs329){
-if((typeof data123 == "number") && (isFinite(data123))){
-if(data123 > 9007199254740991 || isNaN(data123)){
+if(errors === _errs417){
+if((typeof data164 == "number") && (isFinite(data164))){
+if(data164 > 9007199254740991 || isNaN(data164)){
 validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result/attempts",schemaPath:"#/properties/operations/items/oneOf/8/properties/result/properties/attempts/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"}];
 return false;
 }
 else {
-if(data123 < 1 || isNaN(data123)){
+if(data164 < 1 || isNaN(data164)){
 validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result/attempts",schemaPath:"#/properties/operations/items/oneOf/8/properties/result/properties/attempts/minimum",keyword:"minimum",params:{comparison: ">=", limit: 1},message:"must be >= 1"}];
 return false;
 }
 }
 }
 }
-var valid43 = _errs329 === errors;
+var valid50 = _errs417 === errors;
 }
 else {
-var valid43 = true;
+var valid50 = true;
 }
-if(valid43){
-if(data108.name !== undefined && func0.call(data108, "name")){
-let data124 = data108.name;
-const _errs331 = errors;
-if(errors === _errs331){
-if(typeof data124 === "string"){
-if(!pattern14.test(data124)){
+if(valid50){
+if(data149.name !== undefined && func0.call(data149, "name")){
+let data165 = data149.name;
+const _errs419 = errors;
+if(errors === _errs419){
+if(typeof data165 === "string"){
+if(!pattern14.test(data165)){
 validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result/name",schemaPath:"#/properties/operations/items/oneOf/8/properties/result/properties/name/pattern",keyword:"pattern",params:{pattern: "^[^\\u0000]{1,4096}$"},message:"must match pattern \""+"^[^\\u0000]{1,4096}$"+"\""}];
 return false;
 }
@@ -4143,18 +5375,18 @@ validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result/nam
 return false;
 }
 }
-var valid43 = _errs331 === errors;
+var valid50 = _errs419 === errors;
 }
 else {
-var valid43 = true;
+var valid50 = true;
 }
-if(valid43){
-if(data108.content !== undefined && func0.call(data108, "content")){
-let data125 = data108.content;
-const _errs333 = errors;
-if(errors === _errs333){
-if(typeof data125 === "string"){
-if(!pattern4.test(data125)){
+if(valid50){
+if(data149.content !== undefined && func0.call(data149, "content")){
+let data166 = data149.content;
+const _errs421 = errors;
+if(errors === _errs421){
+if(typeof data166 === "string"){
+if(!pattern4.test(data166)){
 validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result/content",schemaPath:"#/properties/operations/items/oneOf/8/properties/result/properties/content/pattern",keyword:"pattern",params:{pattern: "^[0-9a-f]{64}$"},message:"must match pattern \""+"^[0-9a-f]{64}$"+"\""}];
 return false;
 }
@@ -4164,96 +5396,96 @@ validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result/con
 return false;
 }
 }
-var valid43 = _errs333 === errors;
+var valid50 = _errs421 === errors;
 }
 else {
-var valid43 = true;
+var valid50 = true;
 }
-if(valid43){
-if(data108.parameters !== undefined && func0.call(data108, "parameters")){
-let data126 = data108.parameters;
-const _errs335 = errors;
-if(errors === _errs335){
-if(Array.isArray(data126)){
-if(data126.length > 256){
+if(valid50){
+if(data149.parameters !== undefined && func0.call(data149, "parameters")){
+let data167 = data149.parameters;
+const _errs423 = errors;
+if(errors === _errs423){
+if(Array.isArray(data167)){
+if(data167.length > 256){
 validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result/parameters",schemaPath:"#/properties/operations/items/oneOf/8/properties/result/properties/parameters/maxItems",keyword:"maxItems",params:{limit: 256},message:"must NOT have more than 256 items"}];
 return false;
 }
 else {
-var valid48 = true;
-const len5 = data126.length;
-for(let i5=0; i5<len5; i5++){
-let data127 = data126[i5];
-const _errs337 = errors;
-if(errors === _errs337){
-if(data127 && typeof data127 == "object" && !Array.isArray(data127)){
-let missing23;
-if((((data127.name === undefined) || (!(func0.call(data127, "name")))) && (missing23 = "name")) || (((data127.value === undefined) || (!(func0.call(data127, "value")))) && (missing23 = "value"))){
-validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result/parameters/" + i5,schemaPath:"#/properties/operations/items/oneOf/8/properties/result/properties/parameters/items/required",keyword:"required",params:{missingProperty: missing23},message:"must have required property '"+missing23+"'"}];
+var valid55 = true;
+const len6 = data167.length;
+for(let i6=0; i6<len6; i6++){
+let data168 = data167[i6];
+const _errs425 = errors;
+if(errors === _errs425){
+if(data168 && typeof data168 == "object" && !Array.isArray(data168)){
+let missing25;
+if((((data168.name === undefined) || (!(func0.call(data168, "name")))) && (missing25 = "name")) || (((data168.value === undefined) || (!(func0.call(data168, "value")))) && (missing25 = "value"))){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result/parameters/" + i6,schemaPath:"#/properties/operations/items/oneOf/8/properties/result/properties/parameters/items/required",keyword:"required",params:{missingProperty: missing25},message:"must have required property '"+missing25+"'"}];
 return false;
 }
 else {
-const _errs339 = errors;
-for(const key23 of Object.keys(data127)){
-if(!((key23 === "name") || (key23 === "value"))){
-validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result/parameters/" + i5,schemaPath:"#/properties/operations/items/oneOf/8/properties/result/properties/parameters/items/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key23},message:"must NOT have additional properties"}];
+const _errs427 = errors;
+for(const key29 of Object.keys(data168)){
+if(!((key29 === "name") || (key29 === "value"))){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result/parameters/" + i6,schemaPath:"#/properties/operations/items/oneOf/8/properties/result/properties/parameters/items/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key29},message:"must NOT have additional properties"}];
 return false;
 break;
 }
 }
-if(_errs339 === errors){
-if(data127.name !== undefined && func0.call(data127, "name")){
-let data128 = data127.name;
-const _errs340 = errors;
-if(errors === _errs340){
-if(typeof data128 === "string"){
-if(!pattern16.test(data128)){
-validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result/parameters/" + i5+"/name",schemaPath:"#/properties/operations/items/oneOf/8/properties/result/properties/parameters/items/properties/name/pattern",keyword:"pattern",params:{pattern: "^[^\\u0000]{1,256}$"},message:"must match pattern \""+"^[^\\u0000]{1,256}$"+"\""}];
+if(_errs427 === errors){
+if(data168.name !== undefined && func0.call(data168, "name")){
+let data169 = data168.name;
+const _errs428 = errors;
+if(errors === _errs428){
+if(typeof data169 === "string"){
+if(!pattern16.test(data169)){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result/parameters/" + i6+"/name",schemaPath:"#/properties/operations/items/oneOf/8/properties/result/properties/parameters/items/properties/name/pattern",keyword:"pattern",params:{pattern: "^[^\\u0000]{1,256}$"},message:"must match pattern \""+"^[^\\u0000]{1,256}$"+"\""}];
 return false;
 }
 }
 else {
-validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result/parameters/" + i5+"/name",schemaPath:"#/properties/operations/items/oneOf/8/properties/result/properties/parameters/items/properties/name/type",keyword:"type",params:{type: "string"},message:"must be string"}];
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result/parameters/" + i6+"/name",schemaPath:"#/properties/operations/items/oneOf/8/properties/result/properties/parameters/items/properties/name/type",keyword:"type",params:{type: "string"},message:"must be string"}];
 return false;
 }
 }
-var valid49 = _errs340 === errors;
+var valid56 = _errs428 === errors;
 }
 else {
-var valid49 = true;
+var valid56 = true;
 }
-if(valid49){
-if(data127.value !== undefined && func0.call(data127, "value")){
-let data129 = data127.value;
-const _errs342 = errors;
-if(errors === _errs342){
-if(typeof data129 === "string"){
-if(!pattern17.test(data129)){
-validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result/parameters/" + i5+"/value",schemaPath:"#/properties/operations/items/oneOf/8/properties/result/properties/parameters/items/properties/value/pattern",keyword:"pattern",params:{pattern: "^[^\\u0000]{0,4096}$"},message:"must match pattern \""+"^[^\\u0000]{0,4096}$"+"\""}];
+if(valid56){
+if(data168.value !== undefined && func0.call(data168, "value")){
+let data170 = data168.value;
+const _errs430 = errors;
+if(errors === _errs430){
+if(typeof data170 === "string"){
+if(!pattern17.test(data170)){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result/parameters/" + i6+"/value",schemaPath:"#/properties/operations/items/oneOf/8/properties/result/properties/parameters/items/properties/value/pattern",keyword:"pattern",params:{pattern: "^[^\\u0000]{0,4096}$"},message:"must match pattern \""+"^[^\\u0000]{0,4096}$"+"\""}];
 return false;
 }
 }
 else {
-validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result/parameters/" + i5+"/value",schemaPath:"#/properties/operations/items/oneOf/8/properties/result/properties/parameters/items/properties/value/type",keyword:"type",params:{type: "string"},message:"must be string"}];
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result/parameters/" + i6+"/value",schemaPath:"#/properties/operations/items/oneOf/8/properties/result/properties/parameters/items/properties/value/type",keyword:"type",params:{type: "string"},message:"must be string"}];
 return false;
 }
 }
-var valid49 = _errs342 === errors;
+var valid56 = _errs430 === errors;
 }
 else {
-var valid49 = true;
+var valid56 = true;
 }
 }
 }
 }
 }
 else {
-validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result/parameters/" + i5,schemaPath:"#/properties/operations/items/oneOf/8/properties/result/properties/parameters/items/type",keyword:"type",params:{type: "object"},message:"must be object"}];
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result/parameters/" + i6,schemaPath:"#/properties/operations/items/oneOf/8/properties/result/properties/parameters/items/type",keyword:"type",params:{type: "object"},message:"must be object"}];
 return false;
 }
 }
-var valid48 = _errs337 === errors;
-if(!valid48){
+var valid55 = _errs425 === errors;
+if(!valid55){
 break;
 }
 }
@@ -4264,10 +5496,132 @@ validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result/par
 return false;
 }
 }
-var valid43 = _errs335 === errors;
+var valid50 = _errs423 === errors;
 }
 else {
-var valid43 = true;
+var valid50 = true;
+}
+if(valid50){
+if(data149.origin !== undefined && func0.call(data149, "origin")){
+let data171 = data149.origin;
+const _errs432 = errors;
+if(errors === _errs432){
+if(typeof data171 === "string"){
+if(!pattern18.test(data171)){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result/origin",schemaPath:"#/properties/operations/items/oneOf/8/properties/result/properties/origin/pattern",keyword:"pattern",params:{pattern: "^[^\\u0000]{1,16384}$"},message:"must match pattern \""+"^[^\\u0000]{1,16384}$"+"\""}];
+return false;
+}
+}
+else {
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result/origin",schemaPath:"#/properties/operations/items/oneOf/8/properties/result/properties/origin/type",keyword:"type",params:{type: "string"},message:"must be string"}];
+return false;
+}
+}
+var valid50 = _errs432 === errors;
+}
+else {
+var valid50 = true;
+}
+if(valid50){
+if(data149.leftoversKilled !== undefined && func0.call(data149, "leftoversKilled")){
+let data172 = data149.leftoversKilled;
+const _errs434 = errors;
+if(typeof data172 !== "boolean"){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result/leftoversKilled",schemaPath:"#/properties/operations/items/oneOf/8/properties/result/properties/leftoversKilled/type",keyword:"type",params:{type: "boolean"},message:"must be boolean"}];
+return false;
+}
+if(true !== data172){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result/leftoversKilled",schemaPath:"#/properties/operations/items/oneOf/8/properties/result/properties/leftoversKilled/const",keyword:"const",params:{allowedValue: true},message:"must be equal to constant"}];
+return false;
+}
+var valid50 = _errs434 === errors;
+}
+else {
+var valid50 = true;
+}
+if(valid50){
+if(data149.usage !== undefined && func0.call(data149, "usage")){
+let data173 = data149.usage;
+const _errs436 = errors;
+if(errors === _errs436){
+if(data173 && typeof data173 == "object" && !Array.isArray(data173)){
+const _errs438 = errors;
+for(const key30 of Object.keys(data173)){
+if(!((key30 === "cpuMs") || (key30 === "peakMemoryBytes"))){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result/usage",schemaPath:"#/properties/operations/items/oneOf/8/properties/result/properties/usage/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key30},message:"must NOT have additional properties"}];
+return false;
+break;
+}
+}
+if(_errs438 === errors){
+if(data173.cpuMs !== undefined && func0.call(data173, "cpuMs")){
+let data174 = data173.cpuMs;
+const _errs439 = errors;
+if(!(((typeof data174 == "number") && (!(data174 % 1) && !isNaN(data174))) && (isFinite(data174)))){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result/usage/cpuMs",schemaPath:"#/properties/operations/items/oneOf/8/properties/result/properties/usage/properties/cpuMs/type",keyword:"type",params:{type: "integer"},message:"must be integer"}];
+return false;
+}
+if(errors === _errs439){
+if((typeof data174 == "number") && (isFinite(data174))){
+if(data174 > 9007199254740991 || isNaN(data174)){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result/usage/cpuMs",schemaPath:"#/properties/operations/items/oneOf/8/properties/result/properties/usage/properties/cpuMs/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"}];
+return false;
+}
+else {
+if(data174 < 0 || isNaN(data174)){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result/usage/cpuMs",schemaPath:"#/properties/operations/items/oneOf/8/properties/result/properties/usage/properties/cpuMs/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"}];
+return false;
+}
+}
+}
+}
+var valid57 = _errs439 === errors;
+}
+else {
+var valid57 = true;
+}
+if(valid57){
+if(data173.peakMemoryBytes !== undefined && func0.call(data173, "peakMemoryBytes")){
+let data175 = data173.peakMemoryBytes;
+const _errs441 = errors;
+if(!(((typeof data175 == "number") && (!(data175 % 1) && !isNaN(data175))) && (isFinite(data175)))){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result/usage/peakMemoryBytes",schemaPath:"#/properties/operations/items/oneOf/8/properties/result/properties/usage/properties/peakMemoryBytes/type",keyword:"type",params:{type: "integer"},message:"must be integer"}];
+return false;
+}
+if(errors === _errs441){
+if((typeof data175 == "number") && (isFinite(data175))){
+if(data175 > 9007199254740991 || isNaN(data175)){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result/usage/peakMemoryBytes",schemaPath:"#/properties/operations/items/oneOf/8/properties/result/properties/usage/properties/peakMemoryBytes/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"}];
+return false;
+}
+else {
+if(data175 < 0 || isNaN(data175)){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result/usage/peakMemoryBytes",schemaPath:"#/properties/operations/items/oneOf/8/properties/result/properties/usage/properties/peakMemoryBytes/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"}];
+return false;
+}
+}
+}
+}
+var valid57 = _errs441 === errors;
+}
+else {
+var valid57 = true;
+}
+}
+}
+}
+else {
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result/usage",schemaPath:"#/properties/operations/items/oneOf/8/properties/result/properties/usage/type",keyword:"type",params:{type: "object"},message:"must be object"}];
+return false;
+}
+}
+var valid50 = _errs436 === errors;
+}
+else {
+var valid50 = true;
+}
+}
+}
 }
 }
 }
@@ -4290,10 +5644,10 @@ validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/result",sc
 return false;
 }
 }
-var valid42 = _errs288 === errors;
+var valid49 = _errs376 === errors;
 }
 else {
-var valid42 = true;
+var valid49 = true;
 }
 }
 }
@@ -4315,47 +5669,47 @@ props0 = true;
 }
 }
 else if(tag0 === "release"){
-const _errs344 = errors;
-if(errors === _errs344){
+const _errs443 = errors;
+if(errors === _errs443){
 if(data9 && typeof data9 == "object" && !Array.isArray(data9)){
-let missing24;
-if(((((data9.kind === undefined) || (!(func0.call(data9, "kind")))) && (missing24 = "kind")) || (((data9.item === undefined) || (!(func0.call(data9, "item")))) && (missing24 = "item"))) || (((data9.token === undefined) || (!(func0.call(data9, "token")))) && (missing24 = "token"))){
-validate20.errors = [{instancePath:instancePath+"/operations/" + i0,schemaPath:"#/properties/operations/items/oneOf/9/required",keyword:"required",params:{missingProperty: missing24},message:"must have required property '"+missing24+"'"}];
+let missing26;
+if(((((data9.kind === undefined) || (!(func0.call(data9, "kind")))) && (missing26 = "kind")) || (((data9.item === undefined) || (!(func0.call(data9, "item")))) && (missing26 = "item"))) || (((data9.token === undefined) || (!(func0.call(data9, "token")))) && (missing26 = "token"))){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0,schemaPath:"#/properties/operations/items/oneOf/9/required",keyword:"required",params:{missingProperty: missing26},message:"must have required property '"+missing26+"'"}];
 return false;
 }
 else {
-const _errs346 = errors;
-for(const key24 of Object.keys(data9)){
-if(!(((key24 === "kind") || (key24 === "item")) || (key24 === "token"))){
-validate20.errors = [{instancePath:instancePath+"/operations/" + i0,schemaPath:"#/properties/operations/items/oneOf/9/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key24},message:"must NOT have additional properties"}];
+const _errs445 = errors;
+for(const key31 of Object.keys(data9)){
+if(!(((key31 === "kind") || (key31 === "item")) || (key31 === "token"))){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0,schemaPath:"#/properties/operations/items/oneOf/9/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key31},message:"must NOT have additional properties"}];
 return false;
 break;
 }
 }
-if(_errs346 === errors){
+if(_errs445 === errors){
 if(data9.kind !== undefined && func0.call(data9, "kind")){
-let data130 = data9.kind;
-const _errs347 = errors;
-if(typeof data130 !== "string"){
+let data176 = data9.kind;
+const _errs446 = errors;
+if(typeof data176 !== "string"){
 validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/kind",schemaPath:"#/properties/operations/items/oneOf/9/properties/kind/type",keyword:"type",params:{type: "string"},message:"must be string"}];
 return false;
 }
-if("release" !== data130){
+if("release" !== data176){
 validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/kind",schemaPath:"#/properties/operations/items/oneOf/9/properties/kind/const",keyword:"const",params:{allowedValue: "release"},message:"must be equal to constant"}];
 return false;
 }
-var valid51 = _errs347 === errors;
+var valid59 = _errs446 === errors;
 }
 else {
-var valid51 = true;
+var valid59 = true;
 }
-if(valid51){
+if(valid59){
 if(data9.item !== undefined && func0.call(data9, "item")){
-let data131 = data9.item;
-const _errs349 = errors;
-if(errors === _errs349){
-if(typeof data131 === "string"){
-if(!pattern4.test(data131)){
+let data177 = data9.item;
+const _errs448 = errors;
+if(errors === _errs448){
+if(typeof data177 === "string"){
+if(!pattern4.test(data177)){
 validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/item",schemaPath:"#/properties/operations/items/oneOf/9/properties/item/pattern",keyword:"pattern",params:{pattern: "^[0-9a-f]{64}$"},message:"must match pattern \""+"^[0-9a-f]{64}$"+"\""}];
 return false;
 }
@@ -4365,37 +5719,37 @@ validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/item",sche
 return false;
 }
 }
-var valid51 = _errs349 === errors;
+var valid59 = _errs448 === errors;
 }
 else {
-var valid51 = true;
+var valid59 = true;
 }
-if(valid51){
+if(valid59){
 if(data9.token !== undefined && func0.call(data9, "token")){
-let data132 = data9.token;
-const _errs351 = errors;
-if(!(((typeof data132 == "number") && (!(data132 % 1) && !isNaN(data132))) && (isFinite(data132)))){
+let data178 = data9.token;
+const _errs450 = errors;
+if(!(((typeof data178 == "number") && (!(data178 % 1) && !isNaN(data178))) && (isFinite(data178)))){
 validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/token",schemaPath:"#/properties/operations/items/oneOf/9/properties/token/type",keyword:"type",params:{type: "integer"},message:"must be integer"}];
 return false;
 }
-if(errors === _errs351){
-if((typeof data132 == "number") && (isFinite(data132))){
-if(data132 > 9007199254740991 || isNaN(data132)){
+if(errors === _errs450){
+if((typeof data178 == "number") && (isFinite(data178))){
+if(data178 > 9007199254740991 || isNaN(data178)){
 validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/token",schemaPath:"#/properties/operations/items/oneOf/9/properties/token/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"}];
 return false;
 }
 else {
-if(data132 < 1 || isNaN(data132)){
+if(data178 < 1 || isNaN(data178)){
 validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/token",schemaPath:"#/properties/operations/items/oneOf/9/properties/token/minimum",keyword:"minimum",params:{comparison: ">=", limit: 1},message:"must be >= 1"}];
 return false;
 }
 }
 }
 }
-var valid51 = _errs351 === errors;
+var valid59 = _errs450 === errors;
 }
 else {
-var valid51 = true;
+var valid59 = true;
 }
 }
 }
@@ -4412,47 +5766,47 @@ props0 = true;
 }
 }
 else if(tag0 === "revoke"){
-const _errs353 = errors;
-if(errors === _errs353){
+const _errs452 = errors;
+if(errors === _errs452){
 if(data9 && typeof data9 == "object" && !Array.isArray(data9)){
-let missing25;
-if(((((data9.kind === undefined) || (!(func0.call(data9, "kind")))) && (missing25 = "kind")) || (((data9.item === undefined) || (!(func0.call(data9, "item")))) && (missing25 = "item"))) || (((data9.token === undefined) || (!(func0.call(data9, "token")))) && (missing25 = "token"))){
-validate20.errors = [{instancePath:instancePath+"/operations/" + i0,schemaPath:"#/properties/operations/items/oneOf/10/required",keyword:"required",params:{missingProperty: missing25},message:"must have required property '"+missing25+"'"}];
+let missing27;
+if(((((data9.kind === undefined) || (!(func0.call(data9, "kind")))) && (missing27 = "kind")) || (((data9.item === undefined) || (!(func0.call(data9, "item")))) && (missing27 = "item"))) || (((data9.token === undefined) || (!(func0.call(data9, "token")))) && (missing27 = "token"))){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0,schemaPath:"#/properties/operations/items/oneOf/10/required",keyword:"required",params:{missingProperty: missing27},message:"must have required property '"+missing27+"'"}];
 return false;
 }
 else {
-const _errs355 = errors;
-for(const key25 of Object.keys(data9)){
-if(!(((key25 === "kind") || (key25 === "item")) || (key25 === "token"))){
-validate20.errors = [{instancePath:instancePath+"/operations/" + i0,schemaPath:"#/properties/operations/items/oneOf/10/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key25},message:"must NOT have additional properties"}];
+const _errs454 = errors;
+for(const key32 of Object.keys(data9)){
+if(!(((key32 === "kind") || (key32 === "item")) || (key32 === "token"))){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0,schemaPath:"#/properties/operations/items/oneOf/10/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key32},message:"must NOT have additional properties"}];
 return false;
 break;
 }
 }
-if(_errs355 === errors){
+if(_errs454 === errors){
 if(data9.kind !== undefined && func0.call(data9, "kind")){
-let data133 = data9.kind;
-const _errs356 = errors;
-if(typeof data133 !== "string"){
+let data179 = data9.kind;
+const _errs455 = errors;
+if(typeof data179 !== "string"){
 validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/kind",schemaPath:"#/properties/operations/items/oneOf/10/properties/kind/type",keyword:"type",params:{type: "string"},message:"must be string"}];
 return false;
 }
-if("revoke" !== data133){
+if("revoke" !== data179){
 validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/kind",schemaPath:"#/properties/operations/items/oneOf/10/properties/kind/const",keyword:"const",params:{allowedValue: "revoke"},message:"must be equal to constant"}];
 return false;
 }
-var valid53 = _errs356 === errors;
+var valid61 = _errs455 === errors;
 }
 else {
-var valid53 = true;
+var valid61 = true;
 }
-if(valid53){
+if(valid61){
 if(data9.item !== undefined && func0.call(data9, "item")){
-let data134 = data9.item;
-const _errs358 = errors;
-if(errors === _errs358){
-if(typeof data134 === "string"){
-if(!pattern4.test(data134)){
+let data180 = data9.item;
+const _errs457 = errors;
+if(errors === _errs457){
+if(typeof data180 === "string"){
+if(!pattern4.test(data180)){
 validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/item",schemaPath:"#/properties/operations/items/oneOf/10/properties/item/pattern",keyword:"pattern",params:{pattern: "^[0-9a-f]{64}$"},message:"must match pattern \""+"^[0-9a-f]{64}$"+"\""}];
 return false;
 }
@@ -4462,37 +5816,37 @@ validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/item",sche
 return false;
 }
 }
-var valid53 = _errs358 === errors;
+var valid61 = _errs457 === errors;
 }
 else {
-var valid53 = true;
+var valid61 = true;
 }
-if(valid53){
+if(valid61){
 if(data9.token !== undefined && func0.call(data9, "token")){
-let data135 = data9.token;
-const _errs360 = errors;
-if(!(((typeof data135 == "number") && (!(data135 % 1) && !isNaN(data135))) && (isFinite(data135)))){
+let data181 = data9.token;
+const _errs459 = errors;
+if(!(((typeof data181 == "number") && (!(data181 % 1) && !isNaN(data181))) && (isFinite(data181)))){
 validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/token",schemaPath:"#/properties/operations/items/oneOf/10/properties/token/type",keyword:"type",params:{type: "integer"},message:"must be integer"}];
 return false;
 }
-if(errors === _errs360){
-if((typeof data135 == "number") && (isFinite(data135))){
-if(data135 > 9007199254740991 || isNaN(data135)){
+if(errors === _errs459){
+if((typeof data181 == "number") && (isFinite(data181))){
+if(data181 > 9007199254740991 || isNaN(data181)){
 validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/token",schemaPath:"#/properties/operations/items/oneOf/10/properties/token/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"}];
 return false;
 }
 else {
-if(data135 < 1 || isNaN(data135)){
+if(data181 < 1 || isNaN(data181)){
 validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/token",schemaPath:"#/properties/operations/items/oneOf/10/properties/token/minimum",keyword:"minimum",params:{comparison: ">=", limit: 1},message:"must be >= 1"}];
 return false;
 }
 }
 }
 }
-var valid53 = _errs360 === errors;
+var valid61 = _errs459 === errors;
 }
 else {
-var valid53 = true;
+var valid61 = true;
 }
 }
 }
@@ -4508,102 +5862,761 @@ if(props0 !== true){
 props0 = true;
 }
 }
-else if(tag0 === "view"){
-const _errs362 = errors;
-if(errors === _errs362){
+else if(tag0 === "select"){
+const _errs461 = errors;
+if(errors === _errs461){
 if(data9 && typeof data9 == "object" && !Array.isArray(data9)){
-let missing26;
-if((((data9.kind === undefined) || (!(func0.call(data9, "kind")))) && (missing26 = "kind")) || (((data9.members === undefined) || (!(func0.call(data9, "members")))) && (missing26 = "members"))){
-validate20.errors = [{instancePath:instancePath+"/operations/" + i0,schemaPath:"#/properties/operations/items/oneOf/11/required",keyword:"required",params:{missingProperty: missing26},message:"must have required property '"+missing26+"'"}];
+let missing28;
+if((((data9.kind === undefined) || (!(func0.call(data9, "kind")))) && (missing28 = "kind")) || (((data9.item === undefined) || (!(func0.call(data9, "item")))) && (missing28 = "item"))){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0,schemaPath:"#/properties/operations/items/oneOf/11/required",keyword:"required",params:{missingProperty: missing28},message:"must have required property '"+missing28+"'"}];
 return false;
 }
 else {
-const _errs364 = errors;
-for(const key26 of Object.keys(data9)){
-if(!(((key26 === "kind") || (key26 === "members")) || (key26 === "lone"))){
-validate20.errors = [{instancePath:instancePath+"/operations/" + i0,schemaPath:"#/properties/operations/items/oneOf/11/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key26},message:"must NOT have additional properties"}];
+const _errs463 = errors;
+for(const key33 of Object.keys(data9)){
+if(!(((key33 === "kind") || (key33 === "item")) || (key33 === "input"))){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0,schemaPath:"#/properties/operations/items/oneOf/11/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key33},message:"must NOT have additional properties"}];
 return false;
 break;
 }
 }
-if(_errs364 === errors){
+if(_errs463 === errors){
 if(data9.kind !== undefined && func0.call(data9, "kind")){
-let data136 = data9.kind;
-const _errs365 = errors;
-if(typeof data136 !== "string"){
+let data182 = data9.kind;
+const _errs464 = errors;
+if(typeof data182 !== "string"){
 validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/kind",schemaPath:"#/properties/operations/items/oneOf/11/properties/kind/type",keyword:"type",params:{type: "string"},message:"must be string"}];
 return false;
 }
-if("view" !== data136){
-validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/kind",schemaPath:"#/properties/operations/items/oneOf/11/properties/kind/const",keyword:"const",params:{allowedValue: "view"},message:"must be equal to constant"}];
+if("select" !== data182){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/kind",schemaPath:"#/properties/operations/items/oneOf/11/properties/kind/const",keyword:"const",params:{allowedValue: "select"},message:"must be equal to constant"}];
 return false;
 }
-var valid55 = _errs365 === errors;
+var valid63 = _errs464 === errors;
 }
 else {
-var valid55 = true;
+var valid63 = true;
 }
-if(valid55){
-if(data9.members !== undefined && func0.call(data9, "members")){
-let data137 = data9.members;
-const _errs367 = errors;
-if(errors === _errs367){
-if(Array.isArray(data137)){
-if(data137.length > 4096){
-validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/members",schemaPath:"#/properties/operations/items/oneOf/11/properties/members/maxItems",keyword:"maxItems",params:{limit: 4096},message:"must NOT have more than 4096 items"}];
-return false;
-}
-else {
-var valid56 = true;
-const len6 = data137.length;
-for(let i6=0; i6<len6; i6++){
-let data138 = data137[i6];
-const _errs369 = errors;
-if(errors === _errs369){
-if(typeof data138 === "string"){
-if(!pattern6.test(data138)){
-validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/members/" + i6,schemaPath:"#/properties/operations/items/oneOf/11/properties/members/items/pattern",keyword:"pattern",params:{pattern: "^[0-9a-f]{32}$"},message:"must match pattern \""+"^[0-9a-f]{32}$"+"\""}];
+if(valid63){
+if(data9.item !== undefined && func0.call(data9, "item")){
+let data183 = data9.item;
+const _errs466 = errors;
+if(errors === _errs466){
+if(typeof data183 === "string"){
+if(!pattern4.test(data183)){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/item",schemaPath:"#/properties/operations/items/oneOf/11/properties/item/pattern",keyword:"pattern",params:{pattern: "^[0-9a-f]{64}$"},message:"must match pattern \""+"^[0-9a-f]{64}$"+"\""}];
 return false;
 }
 }
 else {
-validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/members/" + i6,schemaPath:"#/properties/operations/items/oneOf/11/properties/members/items/type",keyword:"type",params:{type: "string"},message:"must be string"}];
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/item",schemaPath:"#/properties/operations/items/oneOf/11/properties/item/type",keyword:"type",params:{type: "string"},message:"must be string"}];
 return false;
 }
 }
-var valid56 = _errs369 === errors;
-if(!valid56){
+var valid63 = _errs466 === errors;
+}
+else {
+var valid63 = true;
+}
+if(valid63){
+if(data9.input !== undefined && func0.call(data9, "input")){
+let data184 = data9.input;
+const _errs468 = errors;
+if(errors === _errs468){
+if(data184 && typeof data184 == "object" && !Array.isArray(data184)){
+let missing29;
+if((((((data184.name === undefined) || (!(func0.call(data184, "name")))) && (missing29 = "name")) || (((data184.bytes === undefined) || (!(func0.call(data184, "bytes")))) && (missing29 = "bytes"))) || (((data184.parent === undefined) || (!(func0.call(data184, "parent")))) && (missing29 = "parent"))) || (((data184.adopted === undefined) || (!(func0.call(data184, "adopted")))) && (missing29 = "adopted"))){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/input",schemaPath:"#/properties/operations/items/oneOf/11/properties/input/required",keyword:"required",params:{missingProperty: missing29},message:"must have required property '"+missing29+"'"}];
+return false;
+}
+else {
+const _errs470 = errors;
+for(const key34 of Object.keys(data184)){
+if(!(func0.call(schema31.properties.operations.items.oneOf[11].properties.input.properties, key34))){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/input",schemaPath:"#/properties/operations/items/oneOf/11/properties/input/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key34},message:"must NOT have additional properties"}];
+return false;
+break;
+}
+}
+if(_errs470 === errors){
+if(data184.name !== undefined && func0.call(data184, "name")){
+let data185 = data184.name;
+const _errs471 = errors;
+const _errs472 = errors;
+let valid65 = false;
+const _errs473 = errors;
+if(data185 !== null){
+const err43 = {instancePath:instancePath+"/operations/" + i0+"/input/name",schemaPath:"#/properties/operations/items/oneOf/11/properties/input/properties/name/anyOf/0/type",keyword:"type",params:{type: "null"},message:"must be null"};
+if(vErrors === null){
+vErrors = [err43];
+}
+else {
+vErrors.push(err43);
+}
+errors++;
+}
+var _valid10 = _errs473 === errors;
+valid65 = valid65 || _valid10;
+const _errs475 = errors;
+if(errors === _errs475){
+if(typeof data185 === "string"){
+if(!pattern14.test(data185)){
+const err44 = {instancePath:instancePath+"/operations/" + i0+"/input/name",schemaPath:"#/properties/operations/items/oneOf/11/properties/input/properties/name/anyOf/1/pattern",keyword:"pattern",params:{pattern: "^[^\\u0000]{1,4096}$"},message:"must match pattern \""+"^[^\\u0000]{1,4096}$"+"\""};
+if(vErrors === null){
+vErrors = [err44];
+}
+else {
+vErrors.push(err44);
+}
+errors++;
+}
+}
+else {
+const err45 = {instancePath:instancePath+"/operations/" + i0+"/input/name",schemaPath:"#/properties/operations/items/oneOf/11/properties/input/properties/name/anyOf/1/type",keyword:"type",params:{type: "string"},message:"must be string"};
+if(vErrors === null){
+vErrors = [err45];
+}
+else {
+vErrors.push(err45);
+}
+errors++;
+}
+}
+var _valid10 = _errs475 === errors;
+valid65 = valid65 || _valid10;
+if(!valid65){
+const err46 = {instancePath:instancePath+"/operations/" + i0+"/input/name",schemaPath:"#/properties/operations/items/oneOf/11/properties/input/properties/name/anyOf",keyword:"anyOf",params:{},message:"must match a schema in anyOf"};
+if(vErrors === null){
+vErrors = [err46];
+}
+else {
+vErrors.push(err46);
+}
+errors++;
+validate20.errors = vErrors;
+return false;
+}
+else {
+errors = _errs472;
+if(vErrors !== null){
+if(_errs472){
+vErrors.length = _errs472;
+}
+else {
+vErrors = null;
+}
+}
+}
+var valid64 = _errs471 === errors;
+}
+else {
+var valid64 = true;
+}
+if(valid64){
+if(data184.bytes !== undefined && func0.call(data184, "bytes")){
+let data186 = data184.bytes;
+const _errs477 = errors;
+if(!(((typeof data186 == "number") && (!(data186 % 1) && !isNaN(data186))) && (isFinite(data186)))){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/input/bytes",schemaPath:"#/properties/operations/items/oneOf/11/properties/input/properties/bytes/type",keyword:"type",params:{type: "integer"},message:"must be integer"}];
+return false;
+}
+if(errors === _errs477){
+if((typeof data186 == "number") && (isFinite(data186))){
+if(data186 > 9007199254740991 || isNaN(data186)){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/input/bytes",schemaPath:"#/properties/operations/items/oneOf/11/properties/input/properties/bytes/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"}];
+return false;
+}
+else {
+if(data186 < 0 || isNaN(data186)){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/input/bytes",schemaPath:"#/properties/operations/items/oneOf/11/properties/input/properties/bytes/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"}];
+return false;
+}
+}
+}
+}
+var valid64 = _errs477 === errors;
+}
+else {
+var valid64 = true;
+}
+if(valid64){
+if(data184.parent !== undefined && func0.call(data184, "parent")){
+let data187 = data184.parent;
+const _errs479 = errors;
+const _errs480 = errors;
+let valid66 = false;
+const _errs481 = errors;
+if(data187 !== null){
+const err47 = {instancePath:instancePath+"/operations/" + i0+"/input/parent",schemaPath:"#/properties/operations/items/oneOf/11/properties/input/properties/parent/anyOf/0/type",keyword:"type",params:{type: "null"},message:"must be null"};
+if(vErrors === null){
+vErrors = [err47];
+}
+else {
+vErrors.push(err47);
+}
+errors++;
+}
+var _valid11 = _errs481 === errors;
+valid66 = valid66 || _valid11;
+const _errs483 = errors;
+if(errors === _errs483){
+if(typeof data187 === "string"){
+if(!pattern4.test(data187)){
+const err48 = {instancePath:instancePath+"/operations/" + i0+"/input/parent",schemaPath:"#/properties/operations/items/oneOf/11/properties/input/properties/parent/anyOf/1/pattern",keyword:"pattern",params:{pattern: "^[0-9a-f]{64}$"},message:"must match pattern \""+"^[0-9a-f]{64}$"+"\""};
+if(vErrors === null){
+vErrors = [err48];
+}
+else {
+vErrors.push(err48);
+}
+errors++;
+}
+}
+else {
+const err49 = {instancePath:instancePath+"/operations/" + i0+"/input/parent",schemaPath:"#/properties/operations/items/oneOf/11/properties/input/properties/parent/anyOf/1/type",keyword:"type",params:{type: "string"},message:"must be string"};
+if(vErrors === null){
+vErrors = [err49];
+}
+else {
+vErrors.push(err49);
+}
+errors++;
+}
+}
+var _valid11 = _errs483 === errors;
+valid66 = valid66 || _valid11;
+if(!valid66){
+const err50 = {instancePath:instancePath+"/operations/" + i0+"/input/parent",schemaPath:"#/properties/operations/items/oneOf/11/properties/input/properties/parent/anyOf",keyword:"anyOf",params:{},message:"must match a schema in anyOf"};
+if(vErrors === null){
+vErrors = [err50];
+}
+else {
+vErrors.push(err50);
+}
+errors++;
+validate20.errors = vErrors;
+return false;
+}
+else {
+errors = _errs480;
+if(vErrors !== null){
+if(_errs480){
+vErrors.length = _errs480;
+}
+else {
+vErrors = null;
+}
+}
+}
+var valid64 = _errs479 === errors;
+}
+else {
+var valid64 = true;
+}
+if(valid64){
+if(data184.adopted !== undefined && func0.call(data184, "adopted")){
+const _errs485 = errors;
+if(typeof data184.adopted !== "boolean"){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/input/adopted",schemaPath:"#/properties/operations/items/oneOf/11/properties/input/properties/adopted/type",keyword:"type",params:{type: "boolean"},message:"must be boolean"}];
+return false;
+}
+var valid64 = _errs485 === errors;
+}
+else {
+var valid64 = true;
+}
+if(valid64){
+if(data184.content !== undefined && func0.call(data184, "content")){
+let data189 = data184.content;
+const _errs487 = errors;
+if(errors === _errs487){
+if(typeof data189 === "string"){
+if(!pattern4.test(data189)){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/input/content",schemaPath:"#/properties/operations/items/oneOf/11/properties/input/properties/content/pattern",keyword:"pattern",params:{pattern: "^[0-9a-f]{64}$"},message:"must match pattern \""+"^[0-9a-f]{64}$"+"\""}];
+return false;
+}
+}
+else {
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/input/content",schemaPath:"#/properties/operations/items/oneOf/11/properties/input/properties/content/type",keyword:"type",params:{type: "string"},message:"must be string"}];
+return false;
+}
+}
+var valid64 = _errs487 === errors;
+}
+else {
+var valid64 = true;
+}
+if(valid64){
+if(data184.stored !== undefined && func0.call(data184, "stored")){
+const _errs489 = errors;
+if(typeof data184.stored !== "boolean"){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/input/stored",schemaPath:"#/properties/operations/items/oneOf/11/properties/input/properties/stored/type",keyword:"type",params:{type: "boolean"},message:"must be boolean"}];
+return false;
+}
+var valid64 = _errs489 === errors;
+}
+else {
+var valid64 = true;
+}
+if(valid64){
+if(data184.parameters !== undefined && func0.call(data184, "parameters")){
+let data191 = data184.parameters;
+const _errs491 = errors;
+if(errors === _errs491){
+if(Array.isArray(data191)){
+if(data191.length > 256){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/input/parameters",schemaPath:"#/properties/operations/items/oneOf/11/properties/input/properties/parameters/maxItems",keyword:"maxItems",params:{limit: 256},message:"must NOT have more than 256 items"}];
+return false;
+}
+else {
+var valid67 = true;
+const len7 = data191.length;
+for(let i7=0; i7<len7; i7++){
+let data192 = data191[i7];
+const _errs493 = errors;
+if(errors === _errs493){
+if(data192 && typeof data192 == "object" && !Array.isArray(data192)){
+let missing30;
+if((((data192.name === undefined) || (!(func0.call(data192, "name")))) && (missing30 = "name")) || (((data192.value === undefined) || (!(func0.call(data192, "value")))) && (missing30 = "value"))){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/input/parameters/" + i7,schemaPath:"#/properties/operations/items/oneOf/11/properties/input/properties/parameters/items/required",keyword:"required",params:{missingProperty: missing30},message:"must have required property '"+missing30+"'"}];
+return false;
+}
+else {
+const _errs495 = errors;
+for(const key35 of Object.keys(data192)){
+if(!((key35 === "name") || (key35 === "value"))){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/input/parameters/" + i7,schemaPath:"#/properties/operations/items/oneOf/11/properties/input/properties/parameters/items/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key35},message:"must NOT have additional properties"}];
+return false;
+break;
+}
+}
+if(_errs495 === errors){
+if(data192.name !== undefined && func0.call(data192, "name")){
+let data193 = data192.name;
+const _errs496 = errors;
+if(errors === _errs496){
+if(typeof data193 === "string"){
+if(!pattern16.test(data193)){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/input/parameters/" + i7+"/name",schemaPath:"#/properties/operations/items/oneOf/11/properties/input/properties/parameters/items/properties/name/pattern",keyword:"pattern",params:{pattern: "^[^\\u0000]{1,256}$"},message:"must match pattern \""+"^[^\\u0000]{1,256}$"+"\""}];
+return false;
+}
+}
+else {
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/input/parameters/" + i7+"/name",schemaPath:"#/properties/operations/items/oneOf/11/properties/input/properties/parameters/items/properties/name/type",keyword:"type",params:{type: "string"},message:"must be string"}];
+return false;
+}
+}
+var valid68 = _errs496 === errors;
+}
+else {
+var valid68 = true;
+}
+if(valid68){
+if(data192.value !== undefined && func0.call(data192, "value")){
+let data194 = data192.value;
+const _errs498 = errors;
+if(errors === _errs498){
+if(typeof data194 === "string"){
+if(!pattern17.test(data194)){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/input/parameters/" + i7+"/value",schemaPath:"#/properties/operations/items/oneOf/11/properties/input/properties/parameters/items/properties/value/pattern",keyword:"pattern",params:{pattern: "^[^\\u0000]{0,4096}$"},message:"must match pattern \""+"^[^\\u0000]{0,4096}$"+"\""}];
+return false;
+}
+}
+else {
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/input/parameters/" + i7+"/value",schemaPath:"#/properties/operations/items/oneOf/11/properties/input/properties/parameters/items/properties/value/type",keyword:"type",params:{type: "string"},message:"must be string"}];
+return false;
+}
+}
+var valid68 = _errs498 === errors;
+}
+else {
+var valid68 = true;
+}
+}
+}
+}
+}
+else {
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/input/parameters/" + i7,schemaPath:"#/properties/operations/items/oneOf/11/properties/input/properties/parameters/items/type",keyword:"type",params:{type: "object"},message:"must be object"}];
+return false;
+}
+}
+var valid67 = _errs493 === errors;
+if(!valid67){
 break;
 }
 }
 }
 }
 else {
-validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/members",schemaPath:"#/properties/operations/items/oneOf/11/properties/members/type",keyword:"type",params:{type: "array"},message:"must be array"}];
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/input/parameters",schemaPath:"#/properties/operations/items/oneOf/11/properties/input/properties/parameters/type",keyword:"type",params:{type: "array"},message:"must be array"}];
 return false;
 }
 }
-var valid55 = _errs367 === errors;
+var valid64 = _errs491 === errors;
 }
 else {
-var valid55 = true;
+var valid64 = true;
 }
-if(valid55){
-if(data9.lone !== undefined && func0.call(data9, "lone")){
-let data139 = data9.lone;
-const _errs371 = errors;
-if(typeof data139 !== "boolean"){
-validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/lone",schemaPath:"#/properties/operations/items/oneOf/11/properties/lone/type",keyword:"type",params:{type: "boolean"},message:"must be boolean"}];
+if(valid64){
+if(data184.origin !== undefined && func0.call(data184, "origin")){
+let data195 = data184.origin;
+const _errs500 = errors;
+if(errors === _errs500){
+if(typeof data195 === "string"){
+if(!pattern18.test(data195)){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/input/origin",schemaPath:"#/properties/operations/items/oneOf/11/properties/input/properties/origin/pattern",keyword:"pattern",params:{pattern: "^[^\\u0000]{1,16384}$"},message:"must match pattern \""+"^[^\\u0000]{1,16384}$"+"\""}];
 return false;
 }
-if(true !== data139){
-validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/lone",schemaPath:"#/properties/operations/items/oneOf/11/properties/lone/const",keyword:"const",params:{allowedValue: true},message:"must be equal to constant"}];
-return false;
-}
-var valid55 = _errs371 === errors;
 }
 else {
-var valid55 = true;
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/input/origin",schemaPath:"#/properties/operations/items/oneOf/11/properties/input/properties/origin/type",keyword:"type",params:{type: "string"},message:"must be string"}];
+return false;
+}
+}
+var valid64 = _errs500 === errors;
+}
+else {
+var valid64 = true;
+}
+if(valid64){
+if(data184.byName !== undefined && func0.call(data184, "byName")){
+let data196 = data184.byName;
+const _errs502 = errors;
+if(typeof data196 !== "boolean"){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/input/byName",schemaPath:"#/properties/operations/items/oneOf/11/properties/input/properties/byName/type",keyword:"type",params:{type: "boolean"},message:"must be boolean"}];
+return false;
+}
+if(true !== data196){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/input/byName",schemaPath:"#/properties/operations/items/oneOf/11/properties/input/properties/byName/const",keyword:"const",params:{allowedValue: true},message:"must be equal to constant"}];
+return false;
+}
+var valid64 = _errs502 === errors;
+}
+else {
+var valid64 = true;
+}
+if(valid64){
+if(data184.position !== undefined && func0.call(data184, "position")){
+let data197 = data184.position;
+const _errs504 = errors;
+if(!(((typeof data197 == "number") && (!(data197 % 1) && !isNaN(data197))) && (isFinite(data197)))){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/input/position",schemaPath:"#/properties/operations/items/oneOf/11/properties/input/properties/position/type",keyword:"type",params:{type: "integer"},message:"must be integer"}];
+return false;
+}
+if(errors === _errs504){
+if((typeof data197 == "number") && (isFinite(data197))){
+if(data197 > 9007199254740991 || isNaN(data197)){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/input/position",schemaPath:"#/properties/operations/items/oneOf/11/properties/input/properties/position/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"}];
+return false;
+}
+else {
+if(data197 < 1 || isNaN(data197)){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/input/position",schemaPath:"#/properties/operations/items/oneOf/11/properties/input/properties/position/minimum",keyword:"minimum",params:{comparison: ">=", limit: 1},message:"must be >= 1"}];
+return false;
+}
+}
+}
+}
+var valid64 = _errs504 === errors;
+}
+else {
+var valid64 = true;
+}
+if(valid64){
+if(data184.modifiedNs !== undefined && func0.call(data184, "modifiedNs")){
+let data198 = data184.modifiedNs;
+const _errs506 = errors;
+if(errors === _errs506){
+if(typeof data198 === "string"){
+if(!pattern39.test(data198)){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/input/modifiedNs",schemaPath:"#/properties/operations/items/oneOf/11/properties/input/properties/modifiedNs/pattern",keyword:"pattern",params:{pattern: "^-?[0-9]{1,20}$"},message:"must match pattern \""+"^-?[0-9]{1,20}$"+"\""}];
+return false;
+}
+}
+else {
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/input/modifiedNs",schemaPath:"#/properties/operations/items/oneOf/11/properties/input/properties/modifiedNs/type",keyword:"type",params:{type: "string"},message:"must be string"}];
+return false;
+}
+}
+var valid64 = _errs506 === errors;
+}
+else {
+var valid64 = true;
+}
+if(valid64){
+if(data184.unhashed !== undefined && func0.call(data184, "unhashed")){
+let data199 = data184.unhashed;
+const _errs508 = errors;
+if(typeof data199 !== "boolean"){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/input/unhashed",schemaPath:"#/properties/operations/items/oneOf/11/properties/input/properties/unhashed/type",keyword:"type",params:{type: "boolean"},message:"must be boolean"}];
+return false;
+}
+if(true !== data199){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/input/unhashed",schemaPath:"#/properties/operations/items/oneOf/11/properties/input/properties/unhashed/const",keyword:"const",params:{allowedValue: true},message:"must be equal to constant"}];
+return false;
+}
+var valid64 = _errs508 === errors;
+}
+else {
+var valid64 = true;
+}
+if(valid64){
+if(data184.finding !== undefined && func0.call(data184, "finding")){
+let data200 = data184.finding;
+const _errs510 = errors;
+if(errors === _errs510){
+if(data200 && typeof data200 == "object" && !Array.isArray(data200)){
+let missing31;
+if(((data200.kind === undefined) || (!(func0.call(data200, "kind")))) && (missing31 = "kind")){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/input/finding",schemaPath:"#/properties/operations/items/oneOf/11/properties/input/properties/finding/required",keyword:"required",params:{missingProperty: missing31},message:"must have required property '"+missing31+"'"}];
+return false;
+}
+else {
+const _errs512 = errors;
+for(const key36 of Object.keys(data200)){
+if(!((key36 === "kind") || (key36 === "signal"))){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/input/finding",schemaPath:"#/properties/operations/items/oneOf/11/properties/input/properties/finding/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key36},message:"must NOT have additional properties"}];
+return false;
+break;
+}
+}
+if(_errs512 === errors){
+if(data200.kind !== undefined && func0.call(data200, "kind")){
+let data201 = data200.kind;
+const _errs513 = errors;
+if(typeof data201 !== "string"){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/input/finding/kind",schemaPath:"#/properties/operations/items/oneOf/11/properties/input/properties/finding/properties/kind/type",keyword:"type",params:{type: "string"},message:"must be string"}];
+return false;
+}
+if(!((data201 === "crash") || (data201 === "hang"))){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/input/finding/kind",schemaPath:"#/properties/operations/items/oneOf/11/properties/input/properties/finding/properties/kind/enum",keyword:"enum",params:{allowedValues: schema31.properties.operations.items.oneOf[11].properties.input.properties.finding.properties.kind.enum},message:"must be equal to one of the allowed values"}];
+return false;
+}
+var valid69 = _errs513 === errors;
+}
+else {
+var valid69 = true;
+}
+if(valid69){
+if(data200.signal !== undefined && func0.call(data200, "signal")){
+let data202 = data200.signal;
+const _errs515 = errors;
+if(errors === _errs515){
+if(typeof data202 === "string"){
+if(!pattern10.test(data202)){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/input/finding/signal",schemaPath:"#/properties/operations/items/oneOf/11/properties/input/properties/finding/properties/signal/pattern",keyword:"pattern",params:{pattern: "^SIG[A-Z0-9+-]{1,16}$"},message:"must match pattern \""+"^SIG[A-Z0-9+-]{1,16}$"+"\""}];
+return false;
+}
+}
+else {
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/input/finding/signal",schemaPath:"#/properties/operations/items/oneOf/11/properties/input/properties/finding/properties/signal/type",keyword:"type",params:{type: "string"},message:"must be string"}];
+return false;
+}
+}
+var valid69 = _errs515 === errors;
+}
+else {
+var valid69 = true;
+}
+}
+}
+}
+}
+else {
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/input/finding",schemaPath:"#/properties/operations/items/oneOf/11/properties/input/properties/finding/type",keyword:"type",params:{type: "object"},message:"must be object"}];
+return false;
+}
+}
+var valid64 = _errs510 === errors;
+}
+else {
+var valid64 = true;
+}
+if(valid64){
+if(data184.rank !== undefined && func0.call(data184, "rank")){
+let data203 = data184.rank;
+const _errs517 = errors;
+if(!(((typeof data203 == "number") && (!(data203 % 1) && !isNaN(data203))) && (isFinite(data203)))){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/input/rank",schemaPath:"#/properties/operations/items/oneOf/11/properties/input/properties/rank/type",keyword:"type",params:{type: "integer"},message:"must be integer"}];
+return false;
+}
+if(errors === _errs517){
+if((typeof data203 == "number") && (isFinite(data203))){
+if(data203 > 255 || isNaN(data203)){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/input/rank",schemaPath:"#/properties/operations/items/oneOf/11/properties/input/properties/rank/maximum",keyword:"maximum",params:{comparison: "<=", limit: 255},message:"must be <= 255"}];
+return false;
+}
+else {
+if(data203 < 0 || isNaN(data203)){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/input/rank",schemaPath:"#/properties/operations/items/oneOf/11/properties/input/properties/rank/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"}];
+return false;
+}
+}
+}
+}
+var valid64 = _errs517 === errors;
+}
+else {
+var valid64 = true;
+}
+if(valid64){
+if(data184.needs !== undefined && func0.call(data184, "needs")){
+let data204 = data184.needs;
+const _errs519 = errors;
+if(errors === _errs519){
+if(data204 && typeof data204 == "object" && !Array.isArray(data204)){
+const _errs521 = errors;
+for(const key37 of Object.keys(data204)){
+if(!((((key37 === "cpus") || (key37 === "memoryBytes")) || (key37 === "gpus")) || (key37 === "timeoutMs"))){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/input/needs",schemaPath:"#/properties/operations/items/oneOf/11/properties/input/properties/needs/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key37},message:"must NOT have additional properties"}];
+return false;
+break;
+}
+}
+if(_errs521 === errors){
+if(data204.cpus !== undefined && func0.call(data204, "cpus")){
+let data205 = data204.cpus;
+const _errs522 = errors;
+if(errors === _errs522){
+if((typeof data205 == "number") && (isFinite(data205))){
+if(data205 <= 0 || isNaN(data205)){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/input/needs/cpus",schemaPath:"#/properties/operations/items/oneOf/11/properties/input/properties/needs/properties/cpus/exclusiveMinimum",keyword:"exclusiveMinimum",params:{comparison: ">", limit: 0},message:"must be > 0"}];
+return false;
+}
+}
+else {
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/input/needs/cpus",schemaPath:"#/properties/operations/items/oneOf/11/properties/input/properties/needs/properties/cpus/type",keyword:"type",params:{type: "number"},message:"must be number"}];
+return false;
+}
+}
+var valid70 = _errs522 === errors;
+}
+else {
+var valid70 = true;
+}
+if(valid70){
+if(data204.memoryBytes !== undefined && func0.call(data204, "memoryBytes")){
+let data206 = data204.memoryBytes;
+const _errs524 = errors;
+if(!(((typeof data206 == "number") && (!(data206 % 1) && !isNaN(data206))) && (isFinite(data206)))){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/input/needs/memoryBytes",schemaPath:"#/properties/operations/items/oneOf/11/properties/input/properties/needs/properties/memoryBytes/type",keyword:"type",params:{type: "integer"},message:"must be integer"}];
+return false;
+}
+if(errors === _errs524){
+if((typeof data206 == "number") && (isFinite(data206))){
+if(data206 > 9007199254740991 || isNaN(data206)){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/input/needs/memoryBytes",schemaPath:"#/properties/operations/items/oneOf/11/properties/input/properties/needs/properties/memoryBytes/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"}];
+return false;
+}
+else {
+if(data206 < 1 || isNaN(data206)){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/input/needs/memoryBytes",schemaPath:"#/properties/operations/items/oneOf/11/properties/input/properties/needs/properties/memoryBytes/minimum",keyword:"minimum",params:{comparison: ">=", limit: 1},message:"must be >= 1"}];
+return false;
+}
+}
+}
+}
+var valid70 = _errs524 === errors;
+}
+else {
+var valid70 = true;
+}
+if(valid70){
+if(data204.gpus !== undefined && func0.call(data204, "gpus")){
+let data207 = data204.gpus;
+const _errs526 = errors;
+if(!(((typeof data207 == "number") && (!(data207 % 1) && !isNaN(data207))) && (isFinite(data207)))){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/input/needs/gpus",schemaPath:"#/properties/operations/items/oneOf/11/properties/input/properties/needs/properties/gpus/type",keyword:"type",params:{type: "integer"},message:"must be integer"}];
+return false;
+}
+if(errors === _errs526){
+if((typeof data207 == "number") && (isFinite(data207))){
+if(data207 > 65535 || isNaN(data207)){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/input/needs/gpus",schemaPath:"#/properties/operations/items/oneOf/11/properties/input/properties/needs/properties/gpus/maximum",keyword:"maximum",params:{comparison: "<=", limit: 65535},message:"must be <= 65535"}];
+return false;
+}
+else {
+if(data207 < 0 || isNaN(data207)){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/input/needs/gpus",schemaPath:"#/properties/operations/items/oneOf/11/properties/input/properties/needs/properties/gpus/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"}];
+return false;
+}
+}
+}
+}
+var valid70 = _errs526 === errors;
+}
+else {
+var valid70 = true;
+}
+if(valid70){
+if(data204.timeoutMs !== undefined && func0.call(data204, "timeoutMs")){
+let data208 = data204.timeoutMs;
+const _errs528 = errors;
+if(!(((typeof data208 == "number") && (!(data208 % 1) && !isNaN(data208))) && (isFinite(data208)))){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/input/needs/timeoutMs",schemaPath:"#/properties/operations/items/oneOf/11/properties/input/properties/needs/properties/timeoutMs/type",keyword:"type",params:{type: "integer"},message:"must be integer"}];
+return false;
+}
+if(errors === _errs528){
+if((typeof data208 == "number") && (isFinite(data208))){
+if(data208 > 9007199254740991 || isNaN(data208)){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/input/needs/timeoutMs",schemaPath:"#/properties/operations/items/oneOf/11/properties/input/properties/needs/properties/timeoutMs/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"}];
+return false;
+}
+else {
+if(data208 < 0 || isNaN(data208)){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/input/needs/timeoutMs",schemaPath:"#/properties/operations/items/oneOf/11/properties/input/properties/needs/properties/timeoutMs/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"}];
+return false;
+}
+}
+}
+}
+var valid70 = _errs528 === errors;
+}
+else {
+var valid70 = true;
+}
+}
+}
+}
+}
+}
+else {
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/input/needs",schemaPath:"#/properties/operations/items/oneOf/11/properties/input/properties/needs/type",keyword:"type",params:{type: "object"},message:"must be object"}];
+return false;
+}
+}
+var valid64 = _errs519 === errors;
+}
+else {
+var valid64 = true;
+}
+}
+}
+}
+}
+}
+}
+}
+}
+}
+}
+}
+}
+}
+}
+}
+}
+}
+else {
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/input",schemaPath:"#/properties/operations/items/oneOf/11/properties/input/type",keyword:"type",params:{type: "object"},message:"must be object"}];
+return false;
+}
+}
+var valid63 = _errs468 === errors;
+}
+else {
+var valid63 = true;
 }
 }
 }
@@ -4619,61 +6632,61 @@ if(props0 !== true){
 props0 = true;
 }
 }
-else if(tag0 === "roll"){
-const _errs373 = errors;
-if(errors === _errs373){
+else if(tag0 === "supersede"){
+const _errs530 = errors;
+if(errors === _errs530){
 if(data9 && typeof data9 == "object" && !Array.isArray(data9)){
-let missing27;
-if((((data9.kind === undefined) || (!(func0.call(data9, "kind")))) && (missing27 = "kind")) || (((data9.segment === undefined) || (!(func0.call(data9, "segment")))) && (missing27 = "segment"))){
-validate20.errors = [{instancePath:instancePath+"/operations/" + i0,schemaPath:"#/properties/operations/items/oneOf/12/required",keyword:"required",params:{missingProperty: missing27},message:"must have required property '"+missing27+"'"}];
+let missing32;
+if((((data9.kind === undefined) || (!(func0.call(data9, "kind")))) && (missing32 = "kind")) || (((data9.item === undefined) || (!(func0.call(data9, "item")))) && (missing32 = "item"))){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0,schemaPath:"#/properties/operations/items/oneOf/12/required",keyword:"required",params:{missingProperty: missing32},message:"must have required property '"+missing32+"'"}];
 return false;
 }
 else {
-const _errs375 = errors;
-for(const key27 of Object.keys(data9)){
-if(!((key27 === "kind") || (key27 === "segment"))){
-validate20.errors = [{instancePath:instancePath+"/operations/" + i0,schemaPath:"#/properties/operations/items/oneOf/12/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key27},message:"must NOT have additional properties"}];
+const _errs532 = errors;
+for(const key38 of Object.keys(data9)){
+if(!((key38 === "kind") || (key38 === "item"))){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0,schemaPath:"#/properties/operations/items/oneOf/12/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key38},message:"must NOT have additional properties"}];
 return false;
 break;
 }
 }
-if(_errs375 === errors){
+if(_errs532 === errors){
 if(data9.kind !== undefined && func0.call(data9, "kind")){
-let data140 = data9.kind;
-const _errs376 = errors;
-if(typeof data140 !== "string"){
+let data209 = data9.kind;
+const _errs533 = errors;
+if(typeof data209 !== "string"){
 validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/kind",schemaPath:"#/properties/operations/items/oneOf/12/properties/kind/type",keyword:"type",params:{type: "string"},message:"must be string"}];
 return false;
 }
-if("roll" !== data140){
-validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/kind",schemaPath:"#/properties/operations/items/oneOf/12/properties/kind/const",keyword:"const",params:{allowedValue: "roll"},message:"must be equal to constant"}];
+if("supersede" !== data209){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/kind",schemaPath:"#/properties/operations/items/oneOf/12/properties/kind/const",keyword:"const",params:{allowedValue: "supersede"},message:"must be equal to constant"}];
 return false;
 }
-var valid58 = _errs376 === errors;
+var valid72 = _errs533 === errors;
 }
 else {
-var valid58 = true;
+var valid72 = true;
 }
-if(valid58){
-if(data9.segment !== undefined && func0.call(data9, "segment")){
-let data141 = data9.segment;
-const _errs378 = errors;
-if(errors === _errs378){
-if(typeof data141 === "string"){
-if(!pattern59.test(data141)){
-validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/segment",schemaPath:"#/properties/operations/items/oneOf/12/properties/segment/pattern",keyword:"pattern",params:{pattern: "^[1-9][0-9]{0,15}-[0-9a-f]{32}$"},message:"must match pattern \""+"^[1-9][0-9]{0,15}-[0-9a-f]{32}$"+"\""}];
-return false;
-}
-}
-else {
-validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/segment",schemaPath:"#/properties/operations/items/oneOf/12/properties/segment/type",keyword:"type",params:{type: "string"},message:"must be string"}];
+if(valid72){
+if(data9.item !== undefined && func0.call(data9, "item")){
+let data210 = data9.item;
+const _errs535 = errors;
+if(errors === _errs535){
+if(typeof data210 === "string"){
+if(!pattern4.test(data210)){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/item",schemaPath:"#/properties/operations/items/oneOf/12/properties/item/pattern",keyword:"pattern",params:{pattern: "^[0-9a-f]{64}$"},message:"must match pattern \""+"^[0-9a-f]{64}$"+"\""}];
 return false;
 }
 }
-var valid58 = _errs378 === errors;
+else {
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/item",schemaPath:"#/properties/operations/items/oneOf/12/properties/item/type",keyword:"type",params:{type: "string"},message:"must be string"}];
+return false;
+}
+}
+var valid72 = _errs535 === errors;
 }
 else {
-var valid58 = true;
+var valid72 = true;
 }
 }
 }
@@ -4681,6 +6694,333 @@ var valid58 = true;
 }
 else {
 validate20.errors = [{instancePath:instancePath+"/operations/" + i0,schemaPath:"#/properties/operations/items/oneOf/12/type",keyword:"type",params:{type: "object"},message:"must be object"}];
+return false;
+}
+}
+if(props0 !== true){
+props0 = true;
+}
+}
+else if(tag0 === "cancel"){
+const _errs537 = errors;
+if(errors === _errs537){
+if(data9 && typeof data9 == "object" && !Array.isArray(data9)){
+let missing33;
+if((((((data9.kind === undefined) || (!(func0.call(data9, "kind")))) && (missing33 = "kind")) || (((data9.item === undefined) || (!(func0.call(data9, "item")))) && (missing33 = "item"))) || (((data9.token === undefined) || (!(func0.call(data9, "token")))) && (missing33 = "token"))) || (((data9.reason === undefined) || (!(func0.call(data9, "reason")))) && (missing33 = "reason"))){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0,schemaPath:"#/properties/operations/items/oneOf/13/required",keyword:"required",params:{missingProperty: missing33},message:"must have required property '"+missing33+"'"}];
+return false;
+}
+else {
+const _errs539 = errors;
+for(const key39 of Object.keys(data9)){
+if(!((((key39 === "kind") || (key39 === "item")) || (key39 === "token")) || (key39 === "reason"))){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0,schemaPath:"#/properties/operations/items/oneOf/13/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key39},message:"must NOT have additional properties"}];
+return false;
+break;
+}
+}
+if(_errs539 === errors){
+if(data9.kind !== undefined && func0.call(data9, "kind")){
+let data211 = data9.kind;
+const _errs540 = errors;
+if(typeof data211 !== "string"){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/kind",schemaPath:"#/properties/operations/items/oneOf/13/properties/kind/type",keyword:"type",params:{type: "string"},message:"must be string"}];
+return false;
+}
+if("cancel" !== data211){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/kind",schemaPath:"#/properties/operations/items/oneOf/13/properties/kind/const",keyword:"const",params:{allowedValue: "cancel"},message:"must be equal to constant"}];
+return false;
+}
+var valid74 = _errs540 === errors;
+}
+else {
+var valid74 = true;
+}
+if(valid74){
+if(data9.item !== undefined && func0.call(data9, "item")){
+let data212 = data9.item;
+const _errs542 = errors;
+if(errors === _errs542){
+if(typeof data212 === "string"){
+if(!pattern4.test(data212)){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/item",schemaPath:"#/properties/operations/items/oneOf/13/properties/item/pattern",keyword:"pattern",params:{pattern: "^[0-9a-f]{64}$"},message:"must match pattern \""+"^[0-9a-f]{64}$"+"\""}];
+return false;
+}
+}
+else {
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/item",schemaPath:"#/properties/operations/items/oneOf/13/properties/item/type",keyword:"type",params:{type: "string"},message:"must be string"}];
+return false;
+}
+}
+var valid74 = _errs542 === errors;
+}
+else {
+var valid74 = true;
+}
+if(valid74){
+if(data9.token !== undefined && func0.call(data9, "token")){
+let data213 = data9.token;
+const _errs544 = errors;
+if(!(((typeof data213 == "number") && (!(data213 % 1) && !isNaN(data213))) && (isFinite(data213)))){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/token",schemaPath:"#/properties/operations/items/oneOf/13/properties/token/type",keyword:"type",params:{type: "integer"},message:"must be integer"}];
+return false;
+}
+if(errors === _errs544){
+if((typeof data213 == "number") && (isFinite(data213))){
+if(data213 > 9007199254740991 || isNaN(data213)){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/token",schemaPath:"#/properties/operations/items/oneOf/13/properties/token/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"}];
+return false;
+}
+else {
+if(data213 < 0 || isNaN(data213)){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/token",schemaPath:"#/properties/operations/items/oneOf/13/properties/token/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"}];
+return false;
+}
+}
+}
+}
+var valid74 = _errs544 === errors;
+}
+else {
+var valid74 = true;
+}
+if(valid74){
+if(data9.reason !== undefined && func0.call(data9, "reason")){
+let data214 = data9.reason;
+const _errs546 = errors;
+if(errors === _errs546){
+if(typeof data214 === "string"){
+if(!pattern52.test(data214)){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/reason",schemaPath:"#/properties/operations/items/oneOf/13/properties/reason/pattern",keyword:"pattern",params:{pattern: "^[^\\u0000]{0,512}$"},message:"must match pattern \""+"^[^\\u0000]{0,512}$"+"\""}];
+return false;
+}
+}
+else {
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/reason",schemaPath:"#/properties/operations/items/oneOf/13/properties/reason/type",keyword:"type",params:{type: "string"},message:"must be string"}];
+return false;
+}
+}
+var valid74 = _errs546 === errors;
+}
+else {
+var valid74 = true;
+}
+}
+}
+}
+}
+}
+}
+else {
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0,schemaPath:"#/properties/operations/items/oneOf/13/type",keyword:"type",params:{type: "object"},message:"must be object"}];
+return false;
+}
+}
+if(props0 !== true){
+props0 = true;
+}
+}
+else if(tag0 === "view"){
+const _errs548 = errors;
+if(errors === _errs548){
+if(data9 && typeof data9 == "object" && !Array.isArray(data9)){
+let missing34;
+if((((data9.kind === undefined) || (!(func0.call(data9, "kind")))) && (missing34 = "kind")) || (((data9.members === undefined) || (!(func0.call(data9, "members")))) && (missing34 = "members"))){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0,schemaPath:"#/properties/operations/items/oneOf/14/required",keyword:"required",params:{missingProperty: missing34},message:"must have required property '"+missing34+"'"}];
+return false;
+}
+else {
+const _errs550 = errors;
+for(const key40 of Object.keys(data9)){
+if(!((((key40 === "kind") || (key40 === "members")) || (key40 === "lone")) || (key40 === "selection"))){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0,schemaPath:"#/properties/operations/items/oneOf/14/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key40},message:"must NOT have additional properties"}];
+return false;
+break;
+}
+}
+if(_errs550 === errors){
+if(data9.kind !== undefined && func0.call(data9, "kind")){
+let data215 = data9.kind;
+const _errs551 = errors;
+if(typeof data215 !== "string"){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/kind",schemaPath:"#/properties/operations/items/oneOf/14/properties/kind/type",keyword:"type",params:{type: "string"},message:"must be string"}];
+return false;
+}
+if("view" !== data215){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/kind",schemaPath:"#/properties/operations/items/oneOf/14/properties/kind/const",keyword:"const",params:{allowedValue: "view"},message:"must be equal to constant"}];
+return false;
+}
+var valid76 = _errs551 === errors;
+}
+else {
+var valid76 = true;
+}
+if(valid76){
+if(data9.members !== undefined && func0.call(data9, "members")){
+let data216 = data9.members;
+const _errs553 = errors;
+if(errors === _errs553){
+if(Array.isArray(data216)){
+if(data216.length > 4096){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/members",schemaPath:"#/properties/operations/items/oneOf/14/properties/members/maxItems",keyword:"maxItems",params:{limit: 4096},message:"must NOT have more than 4096 items"}];
+return false;
+}
+else {
+var valid77 = true;
+const len8 = data216.length;
+for(let i8=0; i8<len8; i8++){
+let data217 = data216[i8];
+const _errs555 = errors;
+if(errors === _errs555){
+if(typeof data217 === "string"){
+if(!pattern6.test(data217)){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/members/" + i8,schemaPath:"#/properties/operations/items/oneOf/14/properties/members/items/pattern",keyword:"pattern",params:{pattern: "^[0-9a-f]{32}$"},message:"must match pattern \""+"^[0-9a-f]{32}$"+"\""}];
+return false;
+}
+}
+else {
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/members/" + i8,schemaPath:"#/properties/operations/items/oneOf/14/properties/members/items/type",keyword:"type",params:{type: "string"},message:"must be string"}];
+return false;
+}
+}
+var valid77 = _errs555 === errors;
+if(!valid77){
+break;
+}
+}
+}
+}
+else {
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/members",schemaPath:"#/properties/operations/items/oneOf/14/properties/members/type",keyword:"type",params:{type: "array"},message:"must be array"}];
+return false;
+}
+}
+var valid76 = _errs553 === errors;
+}
+else {
+var valid76 = true;
+}
+if(valid76){
+if(data9.lone !== undefined && func0.call(data9, "lone")){
+let data218 = data9.lone;
+const _errs557 = errors;
+if(typeof data218 !== "boolean"){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/lone",schemaPath:"#/properties/operations/items/oneOf/14/properties/lone/type",keyword:"type",params:{type: "boolean"},message:"must be boolean"}];
+return false;
+}
+if(true !== data218){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/lone",schemaPath:"#/properties/operations/items/oneOf/14/properties/lone/const",keyword:"const",params:{allowedValue: true},message:"must be equal to constant"}];
+return false;
+}
+var valid76 = _errs557 === errors;
+}
+else {
+var valid76 = true;
+}
+if(valid76){
+if(data9.selection !== undefined && func0.call(data9, "selection")){
+let data219 = data9.selection;
+const _errs559 = errors;
+if(!(((typeof data219 == "number") && (!(data219 % 1) && !isNaN(data219))) && (isFinite(data219)))){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/selection",schemaPath:"#/properties/operations/items/oneOf/14/properties/selection/type",keyword:"type",params:{type: "integer"},message:"must be integer"}];
+return false;
+}
+if(errors === _errs559){
+if((typeof data219 == "number") && (isFinite(data219))){
+if(data219 > 2147483647 || isNaN(data219)){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/selection",schemaPath:"#/properties/operations/items/oneOf/14/properties/selection/maximum",keyword:"maximum",params:{comparison: "<=", limit: 2147483647},message:"must be <= 2147483647"}];
+return false;
+}
+else {
+if(data219 < 1 || isNaN(data219)){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/selection",schemaPath:"#/properties/operations/items/oneOf/14/properties/selection/minimum",keyword:"minimum",params:{comparison: ">=", limit: 1},message:"must be >= 1"}];
+return false;
+}
+}
+}
+}
+var valid76 = _errs559 === errors;
+}
+else {
+var valid76 = true;
+}
+}
+}
+}
+}
+}
+}
+else {
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0,schemaPath:"#/properties/operations/items/oneOf/14/type",keyword:"type",params:{type: "object"},message:"must be object"}];
+return false;
+}
+}
+if(props0 !== true){
+props0 = true;
+}
+}
+else if(tag0 === "roll"){
+const _errs561 = errors;
+if(errors === _errs561){
+if(data9 && typeof data9 == "object" && !Array.isArray(data9)){
+let missing35;
+if((((data9.kind === undefined) || (!(func0.call(data9, "kind")))) && (missing35 = "kind")) || (((data9.segment === undefined) || (!(func0.call(data9, "segment")))) && (missing35 = "segment"))){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0,schemaPath:"#/properties/operations/items/oneOf/15/required",keyword:"required",params:{missingProperty: missing35},message:"must have required property '"+missing35+"'"}];
+return false;
+}
+else {
+const _errs563 = errors;
+for(const key41 of Object.keys(data9)){
+if(!((key41 === "kind") || (key41 === "segment"))){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0,schemaPath:"#/properties/operations/items/oneOf/15/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key41},message:"must NOT have additional properties"}];
+return false;
+break;
+}
+}
+if(_errs563 === errors){
+if(data9.kind !== undefined && func0.call(data9, "kind")){
+let data220 = data9.kind;
+const _errs564 = errors;
+if(typeof data220 !== "string"){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/kind",schemaPath:"#/properties/operations/items/oneOf/15/properties/kind/type",keyword:"type",params:{type: "string"},message:"must be string"}];
+return false;
+}
+if("roll" !== data220){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/kind",schemaPath:"#/properties/operations/items/oneOf/15/properties/kind/const",keyword:"const",params:{allowedValue: "roll"},message:"must be equal to constant"}];
+return false;
+}
+var valid79 = _errs564 === errors;
+}
+else {
+var valid79 = true;
+}
+if(valid79){
+if(data9.segment !== undefined && func0.call(data9, "segment")){
+let data221 = data9.segment;
+const _errs566 = errors;
+if(errors === _errs566){
+if(typeof data221 === "string"){
+if(!pattern80.test(data221)){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/segment",schemaPath:"#/properties/operations/items/oneOf/15/properties/segment/pattern",keyword:"pattern",params:{pattern: "^[1-9][0-9]{0,15}-[0-9a-f]{32}$"},message:"must match pattern \""+"^[1-9][0-9]{0,15}-[0-9a-f]{32}$"+"\""}];
+return false;
+}
+}
+else {
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/segment",schemaPath:"#/properties/operations/items/oneOf/15/properties/segment/type",keyword:"type",params:{type: "string"},message:"must be string"}];
+return false;
+}
+}
+var valid79 = _errs566 === errors;
+}
+else {
+var valid79 = true;
+}
+}
+}
+}
+}
+else {
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0,schemaPath:"#/properties/operations/items/oneOf/15/type",keyword:"type",params:{type: "object"},message:"must be object"}];
 return false;
 }
 }
@@ -4723,11 +7063,11 @@ var valid0 = true;
 }
 if(valid0){
 if(data.digest !== undefined && func0.call(data, "digest")){
-let data142 = data.digest;
-const _errs380 = errors;
-if(errors === _errs380){
-if(typeof data142 === "string"){
-if(!pattern4.test(data142)){
+let data222 = data.digest;
+const _errs568 = errors;
+if(errors === _errs568){
+if(typeof data222 === "string"){
+if(!pattern4.test(data222)){
 validate20.errors = [{instancePath:instancePath+"/digest",schemaPath:"#/properties/digest/pattern",keyword:"pattern",params:{pattern: "^[0-9a-f]{64}$"},message:"must match pattern \""+"^[0-9a-f]{64}$"+"\""}];
 return false;
 }
@@ -4737,7 +7077,7 @@ validate20.errors = [{instancePath:instancePath+"/digest",schemaPath:"#/properti
 return false;
 }
 }
-var valid0 = _errs380 === errors;
+var valid0 = _errs568 === errors;
 }
 else {
 var valid0 = true;
