@@ -61,8 +61,12 @@ export interface CommandResult {
   readonly failed?: string;
   /** Given back unworked: nothing was attempted. */
   readonly released?: true;
-  /** It was told to end, by killAll(): whatever else it says is no failure. */
+  /** killAll() interrupted it: whatever else it says, it has neither finished nor failed. */
   readonly isStopped?: true;
+  /** Somebody else sent this signal to the processes of the job while it ran: it is not done. */
+  readonly interruptedBy?: string;
+  /** Processes that it left running outlasted the wait for them, and were killed. */
+  readonly leftoversKilled?: true;
   /** Ended by SIGKILL in the moment in which the kernel ended something for want of memory. */
   readonly lackedMemory?: true;
 }

@@ -62,15 +62,19 @@ export const failureOf = (
   const { timeoutMs, acceptExit } = options;
   if (result.failed !== undefined) return result.failed;
   if (result.startError !== null) return `could not be started: ${result.startError}`;
-  if (findingOf(result, options) !== null) return null;
   if (result.timedOut) return `exceeded its time of ${timeText(timeoutMs)} (--timeout)`;
-  const { signal, exitStatus, isStopped = false, lackedMemory = false } = result;
+  const { signal, exitStatus, interruptedBy, isStopped = false, lackedMemory = false } = result;
+  // A program may answer a signal with any status, or crash in its handler.
+  if (isStopped) return STOPPED;
+  if (interruptedBy !== undefined)
+    return draining ? STOPPED : `interrupted by signal ${interruptedBy}`;
+  if (findingOf(result, options) !== null) return null;
   const status = exitStatus ?? -1;
   const isAccepted = status === 0 || acceptExit === 'any' || acceptExit.includes(status);
-  if (signal === null && isAccepted) return null;
+  const endedWithJob = draining && (signal !== null || STATUSES_OF_STOPPED.has(status));
+  if (signal === null && isAccepted && !endedWithJob) return null;
   if (lackedMemory) return OUT_OF_MEMORY;
-  if (isStopped || (draining && (signal !== null || STATUSES_OF_STOPPED.has(status))))
-    return STOPPED;
+  if (endedWithJob) return STOPPED;
   return signal === null ? `exit status ${status}` : `ended by signal ${signal}`;
 };
 

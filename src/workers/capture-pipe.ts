@@ -10,9 +10,9 @@
  * it, a write end of ours is open too, so the loop never sees the end-of-file.
  *
  * Guarantee: after finish() said 'clean', no process holds the pipe and all bytes were delivered.
- * When a process outside the command's group still holds it, it says 'held': the pipe must be
- * replaced, or that process could write into the next command's output. While the receiver is
- * behind nothing is read, so a command that writes faster waits as at any full pipe.
+ * While a process still holds it, it says 'held': the caller may listen again, but must replace
+ * the pipe before the next command, or that process could write into its output. While the receiver
+ * is behind nothing is read, so a command that writes faster waits as at any full pipe.
  */
 import { execFileSync } from 'node:child_process';
 import { closeSync, constants, mkdtempSync, openSync, readSync, rmSync } from 'node:fs';
@@ -70,6 +70,11 @@ export class CapturePipe {
     setImmediate(() => {
       if (this.writer !== null && this.pause === null) this.socket.resume();
     });
+  }
+
+  /** The receiver is behind, so nothing is read. */
+  get isPaused(): boolean {
+    return this.pause !== null;
   }
 
   finish(): 'clean' | 'held' {

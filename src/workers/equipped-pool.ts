@@ -69,8 +69,9 @@ const lastLines = ({ stderrBase64 = '', stdoutBase64 }: CommandResult): string =
     .join(' / ');
 };
 
-const endingOf = ({ startError, signal, exitStatus }: CommandResult): string => {
+const endingOf = ({ startError, signal, exitStatus, interruptedBy }: CommandResult): string => {
   if (startError !== null) return startError;
+  if (interruptedBy !== undefined) return `interrupted by signal ${interruptedBy}`;
   return signal === null ? `exit status ${exitStatus}` : `ended by signal ${signal}`;
 };
 
@@ -246,7 +247,7 @@ export class EquippedPool extends HostedWorkerPool {
     });
     this.endSetup = null;
     if (this.isKilling) return;
-    const isDone = result.exitStatus === 0;
+    const isDone = result.exitStatus === 0 && result.interruptedBy === undefined;
     const said = isDone
       ? ''
       : boundedText(`--setup failed on ${hostname()} (${endingOf(result)}): ${lastLines(result)}`);
@@ -289,7 +290,6 @@ export class EquippedPool extends HostedWorkerPool {
   }
 
   private explained(result: CommandResult): CommandResult {
-    if (this.isKilling) return { ...result, isStopped: true };
     const isKilled = result.signal === 'SIGKILL' || result.exitStatus === 137;
     if (!isKilled || result.timedOut || !this.memory.isRecent) return result;
     return { ...result, lackedMemory: true };

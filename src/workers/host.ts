@@ -16,8 +16,10 @@
 import { Socket } from 'node:net';
 import { hostname } from 'node:os';
 import { performance } from 'node:perf_hooks';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { boundedText, messageOf } from '../errors.ts';
 import { assertNever } from '../assert.ts';
+import { shortened } from '../protocol/text.ts';
 import { createCapturePipes, type CapturePipe } from './capture-pipe.ts';
 import { CommandOutput, type StreamName } from './output.ts';
 import { CommandRun, type RunEnd } from './command-run.ts';
@@ -34,7 +36,8 @@ import {
   type WorkerStarted,
 } from './messages.ts';
 import { closeInherited, killMarked, markedEnvironment } from './process-group.ts';
-import { startHere, type Start } from './start.ts';
+import { startInThreads } from './spawn-threads.ts';
+import type { Start } from './start.ts';
 import { Starter } from './starter.ts';
 
 export interface HostConfiguration {
@@ -46,6 +49,8 @@ export interface HostConfiguration {
   /** Variables for the commands that the host itself was started without. */
   readonly withheld?: Readonly<Record<string, string>>;
   readonly killGraceMs: number;
+  /** How long the leftover processes of a command may hold its output after it has ended. */
+  readonly leftoverWaitMs: number;
   /** Kept of each output stream of one execution. */
   readonly outputBytesMax: number;
   /** Who starts commands; `both` when left out. */
@@ -53,8 +58,8 @@ export interface HostConfiguration {
 }
 
 /**
- * `both`: the host, and a starter from the time on when it is worth its own start. One of them alone is
- * for tests: what a command meets must not depend on it.
+ * `both`: the starter, and the host where the starter cannot. One of them alone is for tests:
+ * what a command meets must not depend on it.
  */
 export type StartBy = 'both' | 'host' | 'starter';
 
@@ -66,10 +71,20 @@ const AHEAD_MS_MAX = 50;
 /** A worker with so many commands before it need not wake the master yet. */
 const STOCKED = 3;
 const STOCKED_MS = 15;
+/** An interpreter on a slow file system delays the first command by at most this time. */
+const STARTER_WAIT_MS_MAX = 1_000;
 /** After the last KILL until each command has been seen to end. */
 const ENDED_MS_MAX = 2_000;
+/** Of an item's name in a notice. */
+const NAME_BYTES_MAX = 200;
 
-type NoticeKind = 'log-failed' | 'escaped-process' | 'quarantined' | 'output-cut';
+type NoticeKind =
+  'log-failed' | 'escaped-process' | 'leftovers-killed' | 'quarantined' | 'output-cut';
+
+const leftoversWarning = (name: string, { isOutputClosed }: RunEnd): string => {
+  const effect = isOutputClosed ? '' : '; its output may be incomplete';
+  return `${shortened(name, NAME_BYTES_MAX, 'end')}: the command left processes running, which were killed${effect}`;
+};
 
 class Worker {
   phase: 'idle' | 'running' | 'stopped' = 'idle';
@@ -98,7 +113,6 @@ class Host {
   private readonly workers: Worker[] = [];
   private readonly starter: Starter;
   private readonly start: Start;
-  private isStarterLaunched = false;
   private readonly hostname = hostname();
   private vanished = false;
 
@@ -109,7 +123,8 @@ class Host {
       { ...process.env, ...configuration.withheld },
       configuration.mark,
     );
-    this.starter = new Starter(environment, configuration.mark, startHere(environment));
+    this.starter = new Starter(environment, configuration.mark, startInThreads(environment));
+    this.starter.onSignal = (signal) => this.noteSignal(signal);
     this.start = this.starter.start;
     this.outbox = new Outbox(socket);
     this.log = new LogWriter(configuration.logPath, (text) => this.notice('log-failed', text));
@@ -121,19 +136,30 @@ class Host {
       const [stdout, stderr] = pipes.slice(2 * index) as [CapturePipe, CapturePipe];
       this.workers.push(new Worker(index + 1, stdout, stderr));
     }
-    const launched = configuration.startBy === 'starter' ? this.launchStarter() : null;
-    void Promise.resolve(launched).then(() => {
+    void this.launchStarter().then(() => {
       for (const worker of this.workers) this.ready(worker);
     });
   }
 
-  private launchStarter(): Promise<void> | null {
+  private async launchStarter(): Promise<void> {
     const [worker] = this.workers;
-    if (this.isStarterLaunched || worker === undefined || this.configuration.startBy === 'host')
-      return null;
-    this.isStarterLaunched = true;
+    const { startBy } = this.configuration;
+    if (worker === undefined || startBy === 'host') return;
     // Without it the host starts commands by itself.
-    return this.starter.launch(worker.stdout).catch(() => undefined);
+    const launched = this.starter.launch(worker.stdout).catch(() => undefined);
+    await (startBy === 'starter' ? launched : Promise.race([launched, sleep(STARTER_WAIT_MS_MAX)]));
+  }
+
+  /**
+   * A launcher that signals the parent of the commands has signalled the commands too. The starter
+   * is the better witness, because a signal to every `node` or `flockstep` process misses it.
+   */
+  receiveSignal(signal: string): void {
+    if (!this.starter.isReady) this.noteSignal(signal);
+  }
+
+  private noteSignal(signal: string): void {
+    for (const worker of this.workers) worker.run?.noteSignal(signal);
   }
 
   receive(line: string | null): void {
@@ -235,6 +261,7 @@ class Host {
       },
       timeoutMs: message.timeoutMs,
       killGraceMs: this.configuration.killGraceMs,
+      leftoverWaitMs: this.configuration.leftoverWaitMs,
       onStart: (pid) => queueMicrotask(() => this.follow(worker, { item, token, pid })),
       onEnd: (end) => void this.finish(worker, message, output, startedAtUnixMs, end),
     });
@@ -268,12 +295,13 @@ class Host {
 
   private async finish(
     worker: Worker,
-    { item, token }: WorkerAssign,
+    { item, token, name }: WorkerAssign,
     output: CommandOutput,
     startedAt: number,
     end: RunEnd,
   ): Promise<void> {
-    this.settlePipes(worker, item);
+    if (!end.isOutputClosed) this.settlePipes(worker, item);
+    if (end.leftoversKilled) this.notice('leftovers-killed', leftoversWarning(name ?? item, end));
     worker.run = null;
     const { exitStatus, signal, timedOut, startError } = end;
     const at = Math.round(end.durationMs);
@@ -300,6 +328,9 @@ class Host {
       durationMs: end.durationMs,
       startedAt,
       ...written,
+      ...(end.isStopped ? { isStopped: true } : {}),
+      ...(end.interruptedBy === null ? {} : { interruptedBy: end.interruptedBy }),
+      ...(end.leftoversKilled ? { leftoversKilled: true } : {}),
     });
     worker.output = null;
     worker.lease = '';
@@ -308,8 +339,6 @@ class Host {
     const next = worker.next.shift();
     if (next === undefined) this.ready(worker);
     else this.assign(next);
-    // Whoever has one command that takes a day has no use for a starter; a second one may come soon.
-    if (!this.vanished) void this.launchStarter();
   }
 
   /** Reads the rest; a pipe that somebody outside the group still holds is replaced. */
@@ -363,11 +392,12 @@ class Host {
 
 const main = (): void => {
   closeInherited(DESCRIPTOR + 1);
-  // A launcher signals every process of a job; what the host does is its master's decision.
-  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGPIPE'] as const)
-    process.on(signal, () => {});
-  const socket = new Socket({ fd: DESCRIPTOR, readable: true, writable: true });
   let host: Host | null = null;
+  // A launcher signals every process of a job; whether the host ends is its master's decision.
+  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const)
+    process.on(signal, () => host?.receiveSignal(signal));
+  process.on('SIGPIPE', () => {});
+  const socket = new Socket({ fd: DESCRIPTOR, readable: true, writable: true });
   const splitter = new LineSplitter((line) => {
     if (host !== null) return host.receive(line);
     host = new Host(JSON.parse(line ?? 'null') as HostConfiguration, socket);

@@ -40,6 +40,7 @@ import { Places } from './places.ts';
 import { killMarked, signalGroup } from './process-group.ts';
 
 export const KILL_GRACE_MS = 2000;
+const LEFTOVER_WAIT_MS = 5000;
 const START_MS_MAX = 30_000;
 /** From the end of a shutdown to the end of the host, besides the kill grace. */
 const EXIT_MS_MAX = 5000;
@@ -57,6 +58,8 @@ export interface PoolOptions {
   readonly logPath: string;
   /** Between TERM and KILL. */
   readonly killGraceMs?: number;
+  /** How long the leftover processes of a command may hold its output after it has ended. */
+  readonly leftoverWaitMs?: number;
   /** Kept of each output stream of one execution in the log, and at most so much in its result. */
   readonly outputBytesMax?: number;
   /** A worker host that was started ahead, if it still is there. */
@@ -96,6 +99,7 @@ export class HostedWorkerPool implements WorkerPool {
     invariant(Number.isSafeInteger(options.size) && options.size >= 1, 'a pool has a worker');
     this.options = {
       killGraceMs: KILL_GRACE_MS,
+      leftoverWaitMs: LEFTOVER_WAIT_MS,
       outputBytesMax: STREAM_BYTES_MAX_DEFAULT,
       startBy: 'both',
       onNotice: () => {},
@@ -242,6 +246,7 @@ export class HostedWorkerPool implements WorkerPool {
       mark: this.mark,
       withheld: helperEnvironment(process.env).withheld,
       killGraceMs: this.options.killGraceMs,
+      leftoverWaitMs: this.options.leftoverWaitMs,
       outputBytesMax: this.options.outputBytesMax,
       startBy: this.options.startBy,
     };

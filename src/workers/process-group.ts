@@ -33,23 +33,46 @@ export const signalGroup = (leader: number, signal: NodeJS.Signals | 0): boolean
   }
 };
 
+export interface ProcessState {
+  /** False for a zombie, unless it is the first thread of a process whose other threads run. */
+  readonly isAlive: boolean;
+  readonly group: number;
+  /** Of a zombie, as wait(2) reports it; 0 where the kernel does not show it to this user. */
+  readonly waitStatus: number;
+}
+
+/** Null when the process is gone or hidden. */
+export const processState = (pid: number): ProcessState | null => {
+  let text: string;
+  try {
+    text = readFileSync(`/proc/${pid}/stat`, 'latin1');
+  } catch {
+    return null;
+  }
+  // "pid (name) state parent group …"; the name may contain anything, so search from its end.
+  const fields = text.slice(text.lastIndexOf(')') + 2).split(' ');
+  const field = (numberInProc5: number): string => fields[numberInProc5 - 3] ?? '0';
+  return {
+    isAlive: !['Z', 'X'].includes(field(3)) || Number(field(20)) > 1,
+    group: Number(field(5)),
+    waitStatus: Number(field(52)),
+  };
+};
+
 /**
  * True while a member of the group lives. Zombies do not count: where no init collects them (many
  * containers) they keep the group's number taken for as long as they please.
  */
 export const groupLives = (leader: number): boolean => {
   if (!signalGroup(leader, 0)) return false;
-  return readdirSync('/proc').some((entry) => {
-    if (!/^[1-9][0-9]*$/.test(entry)) return false;
-    try {
-      // "pid (name) state parent group …"; the name may contain anything, so search from its end.
-      const text = readFileSync(`/proc/${entry}/stat`, 'latin1');
-      const [state, , group] = text.slice(text.lastIndexOf(')') + 2).split(' ');
-      return group === String(leader) && state !== 'Z' && state !== 'X';
-    } catch {
-      return false;
-    }
-  });
+  const isLiveMember = (pid: number): boolean => {
+    const state = processState(pid);
+    return state?.group === leader && state.isAlive;
+  };
+  if (isLiveMember(leader)) return true;
+  return readdirSync('/proc').some(
+    (entry) => /^[1-9][0-9]*$/.test(entry) && isLiveMember(Number(entry)),
+  );
 };
 
 /**

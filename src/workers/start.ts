@@ -1,12 +1,11 @@
 /**
- * How a command is started: what every way of starting promises, and the way that is always there.
+ * How a command is started: what every way of starting promises (starter.ts, spawn-threads.ts).
  *
  * The command leads a session and process group of its own, reads /dev/null, writes into the two
  * pipes, and inherits no other descriptor, no ignored signal and no blocked one. Its program is
  * found as execvp finds it.
  */
-import { spawn } from 'node:child_process';
-import { openSync } from 'node:fs';
+import { constants } from 'node:os';
 import type { CapturePipe } from './capture-pipe.ts';
 
 export interface StartRequest {
@@ -27,25 +26,15 @@ export interface StartEvents {
 
 export type Start = (request: StartRequest, events: StartEvents) => void;
 
-/** Starts commands from this very process. Each costs a copy of its memory map. */
-export const startHere = (common: Readonly<Record<string, string>>): Start => {
-  const nullDescriptor = openSync('/dev/null', 'r');
-  return ({ argv, environment, stdout, stderr }, events) => {
-    try {
-      const child = spawn(argv[0] as string, argv.slice(1), {
-        detached: true,
-        env: { ...common, ...environment },
-        stdio: [nullDescriptor, stdout.hold(), stderr.hold()],
-      });
-      const { pid } = child;
-      // ENOENT, EACCES and the like come as an event of the next tick, others are thrown.
-      if (pid === undefined) return void child.on('error', (error) => events.failed(error));
-      // A signal that cannot be sent is no failure to start.
-      child.on('error', () => {});
-      child.on('exit', (exitStatus, signal) => events.ended(exitStatus, signal, true));
-      events.started(pid);
-    } catch (error) {
-      setImmediate(() => events.failed(error));
-    }
-  };
+const SIGNALS = new Map<number, string>();
+for (const [name, number] of Object.entries(constants.signals))
+  if (!SIGNALS.has(number)) SIGNALS.set(number, name);
+
+/** A real-time signal has no name of its own: signal 35 is SIG35. */
+export const signalName = (signal: number): string => SIGNALS.get(signal) ?? `SIG${signal}`;
+
+/** Exit status and signal of what wait(2) says. */
+export const endingOf = (status: number): [number | null, string | null] => {
+  const signal = status & 0x7f;
+  return signal === 0 ? [(status >> 8) & 0xff, null] : [null, signalName(signal)];
 };

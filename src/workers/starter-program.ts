@@ -7,7 +7,8 @@
  * two pipes, how many words it has, the file, the words, and what is added to the environment. It
  * answers in lines: `ready`; `started NUMBER PID`; `failed NUMBER`; `ended NUMBER STATUS LEFT`, with
  * the status of wait(2), and LEFT 1 when the group still has members. A start is told together
- * with the end of a quick command, and otherwise after TOLD_MS.
+ * with the end of a quick command, and otherwise after TOLD_MS. `signal NUMBER` says that the
+ * starter itself got HUP, INT or TERM.
  *
  * Only modules that are part of the interpreter are imported: `signal` and `os` cost more than the
  * rest. SIGCHLD wakes poll() through a pipe, because a signal just before a call does not end it.
@@ -22,7 +23,13 @@ TOLD_MS = 5
 def heard(*_):
     pass
 
-for number in (s.SIGHUP, s.SIGINT, s.SIGTERM, s.SIGUSR1, s.SIGCHLD):
+def report(number, _):
+    told.append('signal %d' % number)
+
+told = []
+for number in (s.SIGHUP, s.SIGINT, s.SIGTERM):
+    s.signal(number, report)
+for number in (s.SIGUSR1, s.SIGCHLD):
     s.signal(number, heard)
 for number in (s.SIGPIPE, s.SIGXFSZ):
     s.signal(number, s.SIG_DFL)
@@ -78,12 +85,13 @@ def collect():
     tell()
 
 def tell():
-    text = ''.join([line + '\\n' for line in told]).encode()
-    told.clear()
+    lines = told[:]
+    del told[:len(lines)]
+    text = ''.join([line + '\\n' for line in lines]).encode()
     while text:
         text = text[posix.write(1, text):]
 
-common, running, untold, told = {}, {}, {}, []
+common, running, untold = {}, {}, {}
 woken, waker = posix.pipe()
 posix.set_blocking(waker, False)
 s.set_wakeup_fd(waker, warn_on_full_buffer=False)

@@ -13,7 +13,6 @@
  */
 import { spawn } from 'node:child_process';
 import { closeSync, openSync, readSync } from 'node:fs';
-import { constants } from 'node:os';
 import { delimiter, isAbsolute, join } from 'node:path';
 import type { Writable } from 'node:stream';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -21,7 +20,7 @@ import type { CapturePipe } from './capture-pipe.ts';
 import { locateProgram } from './command.ts';
 import { LineSplitter } from './messages.ts';
 import { killMarked, signalGroup } from './process-group.ts';
-import type { Start, StartEvents, StartRequest } from './start.ts';
+import { endingOf, signalName, type Start, type StartEvents, type StartRequest } from './start.ts';
 import { STARTER_PROGRAM } from './starter-program.ts';
 
 /** A child caught between fork and exec carries its own environment only a moment later. */
@@ -41,7 +40,9 @@ export class Starter {
   private readonly startHere: Start;
   private requests: Writable | null = null;
   private ended: Promise<unknown> = Promise.resolve();
-  private isReady = false;
+  isReady = false;
+  /** Called when the starter got HUP, INT or TERM, before the end of any command that follows it. */
+  onSignal: (signal: string) => void = () => {};
   private count = 0;
   private readonly commands = new Map<number, Command>();
   /** Where programs were found in PATH. */
@@ -115,6 +116,7 @@ export class Starter {
   private hear(line: string): void {
     const [kind, ...numbers] = line.split(' ');
     const [number = 0, value = 0, left = 0] = numbers.map(Number);
+    if (kind === 'signal') return this.onSignal(signalName(number));
     const command = this.commands.get(number);
     if (command === undefined) return;
     if (kind === 'started') {
@@ -149,18 +151,6 @@ export class Starter {
 
 const variables = (environment: Readonly<Record<string, string>>): string[] =>
   Object.entries(environment).map(([name, value]) => `${name}=${value}`);
-
-const SIGNALS = new Map<number, string>();
-for (const [name, number] of Object.entries(constants.signals))
-  if (!SIGNALS.has(number)) SIGNALS.set(number, name);
-
-/** Exit status and signal of what wait(2) says. */
-const endingOf = (status: number): [number | null, string | null] => {
-  const signal = status & 0x7f;
-  return signal === 0
-    ? [(status >> 8) & 0xff, null]
-    : [null, SIGNALS.get(signal) ?? `SIG${signal}`];
-};
 
 /**
  * The first `python3` in PATH that is a program. Scripts of that name choose among versions at each

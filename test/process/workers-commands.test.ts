@@ -102,7 +102,7 @@ test('a command inherits three descriptors, and none of the master or its launch
 });
 
 test('what a command leaves behind in its group dies with it', async (t) => {
-  const bench = await startPool(t);
+  const bench = await startPool(t, { leftoverWaitMs: 100 });
   const mark = `left-behind-${process.pid}`;
   t.after(() => killAllWith(mark));
   const result = await bench.run(shell(`(trap "" TERM HUP; MARK=${mark} exec sleep 600) & exit 0`));
@@ -111,7 +111,7 @@ test('what a command leaves behind in its group dies with it', async (t) => {
 });
 
 test('a process that left its group cannot write into the next output', async (t) => {
-  const bench = await startPool(t);
+  const bench = await startPool(t, { leftoverWaitMs: 100 });
   const result = await bench.run(
     // It ends by itself, so that also a failed test leaves nothing behind.
     shell(
@@ -119,6 +119,7 @@ test('a process that left its group cannot write into the next output', async (t
     ),
   );
   assert.equal(result.exitStatus, 0);
+  assert.equal(result.leftoversKilled, true);
   assert.ok(bench.notices.some((notice) => notice.startsWith('escaped-process')));
   const next = await bench.run(shell('sleep 0.2; echo clean'));
   assert.equal(out(next).toString(), 'clean\n');

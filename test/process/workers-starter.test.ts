@@ -1,5 +1,6 @@
 /** Commands are the same whoever starts them, and none is lost when the starter is. */
 import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
 import { readFileSync, readdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
@@ -149,10 +150,20 @@ test('without a python3 that is a program the host starts all commands', async (
   for (let count = 0; count < 3; count++) assert.equal((await bench.run(['true'])).exitStatus, 0);
 });
 
-test('the starter ends with its host, and comes only after a first command', async (t) => {
+test('a python3 that never answers does not keep commands from starting', async (t) => {
+  const programs = temporaryDirectory(t);
+  writeFileSync(
+    join(programs, 'hang.c'),
+    '#include <unistd.h>\nint main(void) { return pause(); }',
+  );
+  execFileSync('cc', ['-o', 'python3', 'hang.c'], { cwd: programs });
+  setVariable(t, 'PATH', `${programs}:${process.env['PATH']}`);
   const bench = await startPool(t, { startBy: 'both' });
-  assert.equal(starterOf(bench), null);
-  assert.equal((await bench.run(['true'])).exitStatus, 0);
+  assert.equal(out(await bench.run(['echo', 'started'])), 'started\n');
+});
+
+test('the starter ends with its host', async (t) => {
+  const bench = await startPool(t, { startBy: 'both' });
   await until(() => starterOf(bench) !== null, 'the starter');
   const starter = starterOf(bench) ?? 0;
   process.kill(bench.pool.hostPid ?? 0, 'SIGKILL');

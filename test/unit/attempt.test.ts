@@ -17,9 +17,24 @@ test('a command that was told to end has not failed, whatever it says of it', ()
   assert.equal(judge({ exitStatus: 3 }, true), 'exit status 3', 'nobody has told it');
 });
 
-test('one that ended well in the same moment is a success', () => {
-  assert.equal(judge({ exitStatus: 0, isStopped: true }), null);
-  assert.equal(judge({ exitStatus: 10, isStopped: true }), null);
+test('a command that was told to end is not done, whatever status is accepted', () => {
+  const lenient = { timeoutMs: 0, acceptExit: 'any', feedback: true } as const;
+  const judgeLeniently = (result: Partial<CommandResult>, isDraining: boolean): string | null =>
+    failureOf({ ...noResult({ item: 'a', token: 1 }, 1), ...result }, lenient, isDraining);
+  for (const ending of [{ exitStatus: 0 }, { exitStatus: 10 }, { signal: 'SIGABRT' }]) {
+    assert.equal(judgeLeniently(ending, true), null, 'it ended by itself during the stop');
+    assert.equal(judgeLeniently({ ...ending, isStopped: true }, true), STOPPED);
+    assert.match(judgeLeniently({ ...ending, timedOut: true }, true) ?? '', /--timeout/);
+    const interrupted = { ...ending, interruptedBy: 'SIGTERM' };
+    assert.equal(judgeLeniently(interrupted, true), STOPPED);
+    assert.equal(judgeLeniently(interrupted, false), 'interrupted by signal SIGTERM');
+  }
+  assert.equal(
+    judgeLeniently({ exitStatus: 143 }, true),
+    STOPPED,
+    'a shell whose program got TERM',
+  );
+  assert.equal(judgeLeniently({ exitStatus: 143 }, false), null);
 });
 
 test('I10: the time limit is told as it is typed', () => {

@@ -6,11 +6,11 @@
  */
 export interface WorkerNotice {
 schema: "flockstep-worker-notice-v1"
-kind: ("log-failed" | "escaped-process" | "quarantined" | "output-cut")
+kind: ("log-failed" | "escaped-process" | "quarantined" | "output-cut" | "leftovers-killed")
 text: string
 }
 
-const schema31 = {"$schema":"https://json-schema.org/draft/2020-12/schema","$id":"flockstep-worker-notice-v1","title":"WorkerNotice","description":"Worker host to master: something for the log; nothing depends on it.","type":"object","additionalProperties":false,"required":["schema","kind","text"],"properties":{"schema":{"const":"flockstep-worker-notice-v1","type":"string"},"kind":{"type":"string","enum":["log-failed","escaped-process","quarantined","output-cut"]},"text":{"type":"string","pattern":"^[^\\u0000]{0,512}$"}}};
+const schema31 = {"$schema":"https://json-schema.org/draft/2020-12/schema","$id":"flockstep-worker-notice-v1","title":"WorkerNotice","description":"Worker host to master: something for the log; nothing depends on it.","type":"object","additionalProperties":false,"required":["schema","kind","text"],"properties":{"schema":{"const":"flockstep-worker-notice-v1","type":"string"},"kind":{"type":"string","enum":["log-failed","escaped-process","quarantined","output-cut","leftovers-killed"]},"text":{"type":"string","pattern":"^[^\\u0000]{0,512}$"}}};
 const func0 = Object.prototype.hasOwnProperty;
 const pattern4 = new RegExp("^[^\\u0000]{0,512}$", "u");
 
@@ -66,7 +66,7 @@ if(typeof data1 !== "string"){
 validate20.errors = [{instancePath:instancePath+"/kind",schemaPath:"#/properties/kind/type",keyword:"type",params:{type: "string"},message:"must be string"}];
 return false;
 }
-if(!((((data1 === "log-failed") || (data1 === "escaped-process")) || (data1 === "quarantined")) || (data1 === "output-cut"))){
+if(!(((((data1 === "log-failed") || (data1 === "escaped-process")) || (data1 === "quarantined")) || (data1 === "output-cut")) || (data1 === "leftovers-killed"))){
 validate20.errors = [{instancePath:instancePath+"/kind",schemaPath:"#/properties/kind/enum",keyword:"enum",params:{allowedValues: schema31.properties.kind.enum},message:"must be equal to one of the allowed values"}];
 return false;
 }

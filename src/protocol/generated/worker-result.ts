@@ -35,9 +35,21 @@ spooled?: {
 stdout: (number | null)
 stderr: (number | null)
 }
+/**
+ * A KILL message or the end of the master interrupted the command.
+ */
+isStopped?: true
+/**
+ * Somebody else sent this signal to the processes of the job while the command ran.
+ */
+interruptedBy?: string
+/**
+ * Processes that the command left running outlasted the wait for them.
+ */
+leftoversKilled?: true
 }
 
-const schema31 = {"$schema":"https://json-schema.org/draft/2020-12/schema","$id":"flockstep-worker-result-v1","title":"WorkerResult","description":"Worker host to master: the command and its whole process group have ended.","type":"object","additionalProperties":false,"required":["schema","worker","item","token","exitStatus","signal","timedOut","startError","durationMs","stdout","stderr","stdoutBase64"],"properties":{"schema":{"const":"flockstep-worker-result-v1","type":"string"},"worker":{"type":"integer","minimum":1,"maximum":65535},"item":{"type":"string","pattern":"^[0-9a-f]{64}$"},"token":{"type":"integer","minimum":1,"maximum":9007199254740991},"released":{"const":true,"type":"boolean","description":"Given back: nothing was begun."},"exitStatus":{"anyOf":[{"type":"integer","minimum":0,"maximum":255},{"type":"null"}]},"signal":{"anyOf":[{"type":"string","pattern":"^SIG[A-Z0-9]{1,12}$"},{"type":"null"}]},"timedOut":{"type":"boolean"},"startError":{"anyOf":[{"type":"string","pattern":"^[^\\u0000]{0,512}$"},{"type":"null"}]},"durationMs":{"type":"number","minimum":0,"maximum":9007199254740991},"stdout":{"type":"object","additionalProperties":false,"required":["bytes","sha256","truncated"],"properties":{"bytes":{"type":"integer","minimum":0,"maximum":9007199254740991},"sha256":{"type":"string","pattern":"^[0-9a-f]{64}$"},"truncated":{"type":"boolean"}}},"stderr":{"type":"object","additionalProperties":false,"required":["bytes","sha256","truncated"],"properties":{"bytes":{"type":"integer","minimum":0,"maximum":9007199254740991},"sha256":{"type":"string","pattern":"^[0-9a-f]{64}$"},"truncated":{"type":"boolean"}}},"stdoutBase64":{"type":"string","pattern":"^[A-Za-z0-9+/]{0,87384}={0,2}$"},"stderrBase64":{"type":"string","pattern":"^[A-Za-z0-9+/]{0,87384}={0,2}$"},"startedAt":{"type":"integer","minimum":0,"maximum":9007199254740991},"spooled":{"type":"object","additionalProperties":false,"required":["stdout","stderr"],"properties":{"stdout":{"anyOf":[{"type":"integer","minimum":0,"maximum":9007199254740991},{"type":"null"}]},"stderr":{"anyOf":[{"type":"integer","minimum":0,"maximum":9007199254740991},{"type":"null"}]}}}}};
+const schema31 = {"$schema":"https://json-schema.org/draft/2020-12/schema","$id":"flockstep-worker-result-v1","title":"WorkerResult","description":"Worker host to master: the command and its whole process group have ended.","type":"object","additionalProperties":false,"required":["schema","worker","item","token","exitStatus","signal","timedOut","startError","durationMs","stdout","stderr","stdoutBase64"],"properties":{"schema":{"const":"flockstep-worker-result-v1","type":"string"},"worker":{"type":"integer","minimum":1,"maximum":65535},"item":{"type":"string","pattern":"^[0-9a-f]{64}$"},"token":{"type":"integer","minimum":1,"maximum":9007199254740991},"released":{"const":true,"type":"boolean","description":"Given back: nothing was begun."},"exitStatus":{"anyOf":[{"type":"integer","minimum":0,"maximum":255},{"type":"null"}]},"signal":{"anyOf":[{"type":"string","pattern":"^SIG[A-Z0-9]{1,12}$"},{"type":"null"}]},"timedOut":{"type":"boolean"},"startError":{"anyOf":[{"type":"string","pattern":"^[^\\u0000]{0,512}$"},{"type":"null"}]},"durationMs":{"type":"number","minimum":0,"maximum":9007199254740991},"stdout":{"type":"object","additionalProperties":false,"required":["bytes","sha256","truncated"],"properties":{"bytes":{"type":"integer","minimum":0,"maximum":9007199254740991},"sha256":{"type":"string","pattern":"^[0-9a-f]{64}$"},"truncated":{"type":"boolean"}}},"stderr":{"type":"object","additionalProperties":false,"required":["bytes","sha256","truncated"],"properties":{"bytes":{"type":"integer","minimum":0,"maximum":9007199254740991},"sha256":{"type":"string","pattern":"^[0-9a-f]{64}$"},"truncated":{"type":"boolean"}}},"stdoutBase64":{"type":"string","pattern":"^[A-Za-z0-9+/]{0,87384}={0,2}$"},"stderrBase64":{"type":"string","pattern":"^[A-Za-z0-9+/]{0,87384}={0,2}$"},"startedAt":{"type":"integer","minimum":0,"maximum":9007199254740991},"spooled":{"type":"object","additionalProperties":false,"required":["stdout","stderr"],"properties":{"stdout":{"anyOf":[{"type":"integer","minimum":0,"maximum":9007199254740991},{"type":"null"}]},"stderr":{"anyOf":[{"type":"integer","minimum":0,"maximum":9007199254740991},{"type":"null"}]}}},"isStopped":{"const":true,"type":"boolean","description":"A KILL message or the end of the master interrupted the command."},"interruptedBy":{"type":"string","pattern":"^SIG[A-Z0-9]{1,12}$","description":"Somebody else sent this signal to the processes of the job while the command ran."},"leftoversKilled":{"const":true,"type":"boolean","description":"Processes that the command left running outlasted the wait for them."}}};
 const func0 = Object.prototype.hasOwnProperty;
 const pattern4 = new RegExp("^[0-9a-f]{64}$", "u");
 const pattern5 = new RegExp("^SIG[A-Z0-9]{1,12}$", "u");
@@ -917,6 +929,64 @@ var valid0 = _errs58 === errors;
 }
 else {
 var valid0 = true;
+}
+if(valid0){
+if(data.isStopped !== undefined && func0.call(data, "isStopped")){
+let data24 = data.isStopped;
+const _errs73 = errors;
+if(typeof data24 !== "boolean"){
+validate20.errors = [{instancePath:instancePath+"/isStopped",schemaPath:"#/properties/isStopped/type",keyword:"type",params:{type: "boolean"},message:"must be boolean"}];
+return false;
+}
+if(true !== data24){
+validate20.errors = [{instancePath:instancePath+"/isStopped",schemaPath:"#/properties/isStopped/const",keyword:"const",params:{allowedValue: true},message:"must be equal to constant"}];
+return false;
+}
+var valid0 = _errs73 === errors;
+}
+else {
+var valid0 = true;
+}
+if(valid0){
+if(data.interruptedBy !== undefined && func0.call(data, "interruptedBy")){
+let data25 = data.interruptedBy;
+const _errs75 = errors;
+if(errors === _errs75){
+if(typeof data25 === "string"){
+if(!pattern5.test(data25)){
+validate20.errors = [{instancePath:instancePath+"/interruptedBy",schemaPath:"#/properties/interruptedBy/pattern",keyword:"pattern",params:{pattern: "^SIG[A-Z0-9]{1,12}$"},message:"must match pattern \""+"^SIG[A-Z0-9]{1,12}$"+"\""}];
+return false;
+}
+}
+else {
+validate20.errors = [{instancePath:instancePath+"/interruptedBy",schemaPath:"#/properties/interruptedBy/type",keyword:"type",params:{type: "string"},message:"must be string"}];
+return false;
+}
+}
+var valid0 = _errs75 === errors;
+}
+else {
+var valid0 = true;
+}
+if(valid0){
+if(data.leftoversKilled !== undefined && func0.call(data, "leftoversKilled")){
+let data26 = data.leftoversKilled;
+const _errs77 = errors;
+if(typeof data26 !== "boolean"){
+validate20.errors = [{instancePath:instancePath+"/leftoversKilled",schemaPath:"#/properties/leftoversKilled/type",keyword:"type",params:{type: "boolean"},message:"must be boolean"}];
+return false;
+}
+if(true !== data26){
+validate20.errors = [{instancePath:instancePath+"/leftoversKilled",schemaPath:"#/properties/leftoversKilled/const",keyword:"const",params:{allowedValue: true},message:"must be equal to constant"}];
+return false;
+}
+var valid0 = _errs77 === errors;
+}
+else {
+var valid0 = true;
+}
+}
+}
 }
 }
 }

@@ -1,0 +1,60 @@
+/**
+ * The program of a thread that starts commands (spawn-threads.ts): text, so that it needs no
+ * bundle of its own.
+ *
+ * libuv reaps a child only in the event loop that started it. This thread therefore blocks its
+ * event loop, and lets it run only while the main thread has asked it to reap a command.
+ */
+export const SPAWN_PROGRAM = `
+const { spawn } = require('node:child_process');
+const { parentPort, receiveMessageOnPort, workerData: doorbell } = require('node:worker_threads');
+
+const requests = [];
+const children = new Set();
+// The event loop runs until these commands have ended.
+const awaited = new Set();
+
+const finish = (reply) => {
+  children.delete(reply.id);
+  awaited.delete(reply.id);
+  parentPort.postMessage(reply);
+  setImmediate(serve);
+};
+
+const start = ({ id, argv, env, stdio }) => {
+  const fail = ({ code, errno, message }) =>
+    finish({ kind: 'failed', id, error: { code, errno, message } });
+  try {
+    const child = spawn(argv[0], argv.slice(1), { detached: true, env, stdio });
+    if (child.pid === undefined) {
+      // ENOENT, EACCES and the like come as an event, other errors are thrown.
+      awaited.add(id);
+      child.on('error', fail);
+      return;
+    }
+    children.add(id);
+    child.on('exit', (exitStatus, signal) => finish({ kind: 'ended', id, exitStatus, signal }));
+    parentPort.postMessage({ kind: 'started', id, pid: child.pid });
+  } catch (error) {
+    awaited.add(id);
+    setImmediate(fail, error);
+  }
+};
+
+const serve = () => {
+  for (;;) {
+    Atomics.store(doorbell, 0, 0);
+    const request = requests.shift() ?? receiveMessageOnPort(parentPort)?.message;
+    if (request?.kind === 'start') start(request);
+    else if (request?.kind === 'reap') {
+      if (children.has(request.id)) awaited.add(request.id);
+    } else if (awaited.size > 0) return;
+    else Atomics.wait(doorbell, 0, 0);
+  }
+};
+
+parentPort.on('message', (request) => {
+  requests.push(request);
+  setImmediate(serve);
+});
+`;

@@ -1,0 +1,145 @@
+/**
+ * Starts commands with Node's spawn(), for hosts and commands that the starter cannot serve.
+ *
+ * Node reports a child that was killed by a signal without a name (32 to 64) as exit status 0, and
+ * libuv reaps it before any JavaScript runs. So commands are spawned in threads that do not reap
+ * until they are asked to (spawn-program.ts). On SIGCHLD the main thread first reads the wait
+ * status of the zombie from /proc, which supplies the signal that Node drops.
+ *
+ * Not guaranteed: to see such a signal where /proc hides the status (a setuid program), or when
+ * more than THREADS_MAX commands run and two of one thread end in the same instant.
+ */
+import { openSync } from 'node:fs';
+import { Worker } from 'node:worker_threads';
+import { processState, signalGroup } from './process-group.ts';
+import { SPAWN_PROGRAM } from './spawn-program.ts';
+import { endingOf, type Start, type StartEvents } from './start.ts';
+
+/** A thread costs about 8 MB and four descriptors. Further commands share the threads. */
+const THREADS_MAX = 16;
+/** V8 would reserve 128 MB of address space for the code of each thread. */
+const CODE_RANGE_MB = 8;
+
+type Request = { readonly id: number } & (
+  | { readonly kind: 'reap' }
+  | {
+      readonly kind: 'start';
+      readonly argv: readonly string[];
+      readonly env: Readonly<Record<string, string>>;
+      readonly stdio: readonly number[];
+    }
+);
+
+type Reply = { readonly id: number } & (
+  | { readonly kind: 'started'; readonly pid: number }
+  | { readonly kind: 'failed'; readonly error: Omit<NodeJS.ErrnoException, 'name'> }
+  | { readonly kind: 'ended'; readonly exitStatus: number | null; readonly signal: string | null }
+);
+
+interface Command {
+  readonly events: StartEvents;
+  pid: number | null;
+  /** From /proc; null while the command runs. */
+  waitStatus: number | null;
+}
+
+class SpawnThread {
+  readonly commands = new Map<number, Command>();
+  private readonly doorbell = new Int32Array(new SharedArrayBuffer(4));
+  private readonly worker: Worker;
+
+  constructor(onLost: () => void) {
+    this.worker = new Worker(SPAWN_PROGRAM, {
+      eval: true,
+      workerData: this.doorbell,
+      env: {},
+      execArgv: [],
+      resourceLimits: { codeRangeSizeMb: CODE_RANGE_MB },
+    });
+    this.worker.on('message', (reply: Reply) => this.receive(reply));
+    this.worker.on('error', (error) => {
+      onLost();
+      this.abandonCommands(error);
+    });
+  }
+
+  send(request: Request): void {
+    this.worker.postMessage(request, []);
+    Atomics.store(this.doorbell, 0, 1);
+    Atomics.notify(this.doorbell, 0);
+  }
+
+  /** Reads the wait status of every command that has ended, then lets the thread reap them. */
+  reapEnded(): void {
+    const ended: number[] = [];
+    for (const [id, command] of this.commands) {
+      if (command.pid === null || command.waitStatus !== null) continue;
+      const state = processState(command.pid);
+      if (state?.isAlive === true) continue;
+      // Where /proc shows nothing, only libuv can tell when and how the command ends.
+      command.waitStatus = state?.waitStatus ?? 0;
+      ended.push(id);
+    }
+    for (const id of ended) this.send({ kind: 'reap', id });
+  }
+
+  private receive(reply: Reply): void {
+    const command = this.commands.get(reply.id);
+    if (command === undefined) return;
+    const { events } = command;
+    if (reply.kind === 'started') {
+      command.pid = reply.pid;
+      events.started(reply.pid);
+      // Its SIGCHLD may have come before its pid.
+      return this.reapEnded();
+    }
+    this.commands.delete(reply.id);
+    if (reply.kind === 'failed')
+      return events.failed(Object.assign(new Error(reply.error.message), reply.error));
+    const [, unnamedSignal] = endingOf(command.waitStatus ?? 0);
+    if (reply.exitStatus === 0 && unnamedSignal !== null) events.ended(null, unnamedSignal, true);
+    else events.ended(reply.exitStatus, reply.signal, true);
+  }
+
+  /** Without the thread nobody can learn how its commands end. */
+  private abandonCommands(error: unknown): void {
+    for (const { pid, events } of this.commands.values()) {
+      if (pid === null) {
+        events.failed(error);
+        continue;
+      }
+      signalGroup(pid, 'SIGKILL');
+      events.ended(null, 'SIGKILL', true);
+    }
+    this.commands.clear();
+  }
+}
+
+/** Each start costs a copy of the memory map of this process. Threads are made on demand. */
+export const startInThreads = (common: Readonly<Record<string, string>>): Start => {
+  const nullDescriptor = openSync('/dev/null', 'r');
+  const threads = new Set<SpawnThread>();
+  let count = 0;
+  process.on('SIGCHLD', () => {
+    for (const thread of threads) thread.reapEnded();
+  });
+  const chooseThread = (): SpawnThread => {
+    const [least] = [...threads].toSorted((a, b) => a.commands.size - b.commands.size);
+    if (least !== undefined && (least.commands.size === 0 || threads.size >= THREADS_MAX))
+      return least;
+    const thread: SpawnThread = new SpawnThread(() => threads.delete(thread));
+    threads.add(thread);
+    return thread;
+  };
+  return ({ argv, environment, stdout, stderr }, events) => {
+    try {
+      const id = ++count;
+      const stdio = [nullDescriptor, stdout.hold(), stderr.hold()];
+      const thread = chooseThread();
+      thread.send({ kind: 'start', id, argv, env: { ...common, ...environment }, stdio });
+      thread.commands.set(id, { events, pid: null, waitStatus: null });
+    } catch (error) {
+      setImmediate(() => events.failed(error));
+    }
+  };
+};
