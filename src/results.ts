@@ -27,6 +27,12 @@ import type { SharedDirectory } from './ports/directory.ts';
 import { layout } from './protocol/layout.ts';
 import { lossesAlone, type ItemState, type Parameters } from './protocol/lease.ts';
 import { compareNames } from './protocol/name-order.ts';
+import {
+  MARKER_BYTES_MAX,
+  TAIL_BYTES_MAX,
+  lastLineOfCut,
+  lastLineOfTail,
+} from './protocol/output-cut.ts';
 import { outputLayout } from './protocol/output-layout.ts';
 import {
   attemptIn,
@@ -127,8 +133,14 @@ const resultOf = (item: string, { status, path, state, ending, host }: Known): I
   };
 };
 
+interface TableRow {
+  readonly path: string;
+  readonly last: string;
+  readonly isTruncated: boolean;
+}
+
 /** By attempt the table in which its result stands, and its last line; it has a file of its own otherwise. */
-type Tables = ReadonlyMap<string, { readonly path: string; readonly last: string }>;
+type Tables = ReadonlyMap<string, TableRow>;
 const keyOf = (item: string, token: number): string => `${item}-${token}`;
 
 const pathOf = (
@@ -146,10 +158,10 @@ const pathOf = (
   return stdout.bytes + stderr.bytes === 0 ? null : failure;
 };
 
-const TAIL_BYTES = 4096;
+const TAIL_BYTES = TAIL_BYTES_MAX + MARKER_BYTES_MAX;
 
 /** Of a file that may be long; '' when it is gone. */
-const lastLineIn = (path: string): string => {
+const lastLineIn = (path: string, isWhole: boolean): string => {
   let descriptor: number;
   try {
     descriptor = openSync(path, constants.O_RDONLY | constants.O_NOFOLLOW);
@@ -160,7 +172,9 @@ const lastLineIn = (path: string): string => {
     const bytes = Buffer.alloc(TAIL_BYTES);
     const from = Math.max(0, fstatSync(descriptor).size - TAIL_BYTES);
     const read = readSync(descriptor, bytes, 0, TAIL_BYTES, from);
-    return lastLine(bytes.toString('utf8', 0, read));
+    const end = bytes.subarray(0, read);
+    if (!isWhole) return lastLineOfCut(end);
+    return from === 0 ? lastLine(end.toString('utf8')) : lastLineOfTail(end);
   } finally {
     closeSync(descriptor);
   }
@@ -179,15 +193,18 @@ export class LastLines {
   }
 
   of(result: Result): string {
-    const { file } = speakerOf(result);
+    const { file, sha256 } = speakerOf(result);
     if (!this.isAsked || file === undefined) return lastWordOf(result);
-    return lastLineIn(join(this.root, outputLayout.file(file.sha256)));
+    return lastLineIn(join(this.root, outputLayout.file(file.sha256)), file.sha256 === sha256);
   }
 
-  at(path: string): string {
+  /** `noted` is the line that the ledger has; it counts unless the record is truncated. */
+  at(path: string, noted?: string): string {
     const bytes = this.isAsked ? this.output.readFresh(path, RESULT_BYTES_MAX) : null;
     const opened = bytes === null ? null : openResult(bytes);
-    return opened?.ok === true ? this.of(opened.value) : '';
+    if (opened?.ok !== true) return noted ?? '';
+    const isTruncated = speakerOf(opened.value).truncated === true;
+    return noted === undefined || isTruncated ? this.of(opened.value) : noted;
   }
 }
 
@@ -215,6 +232,23 @@ const livingOf = async (
   return new Set(living.map(({ incarnation }) => incarnation));
 };
 
+/**
+ * From the ledger where it can be trusted, else from the record. Earlier releases took the ledger's
+ * line of a failure from the beginning of a long output.
+ */
+const lastLineOf = (
+  { status, path, ending }: Known,
+  row: TableRow | undefined,
+  lastLines: LastLines,
+): string => {
+  const noted = ending?.last;
+  if (row !== undefined) return row.isTruncated ? row.last : (noted ?? row.last);
+  const { stdout, stderr } = ending?.result ?? {};
+  const isSilent = stdout?.bytes === 0 && (status !== 'failed' || stderr?.bytes === 0);
+  if (path === null || isSilent || (noted !== undefined && status !== 'failed')) return noted ?? '';
+  return lastLines.at(path, noted);
+};
+
 const readJobResults = async (
   root: string,
   { output, unfinished = false }: ResultsOptions,
@@ -232,10 +266,14 @@ const readJobResults = async (
   const applied = (transaction: Transaction): void => latest.apply(transaction);
   const states = await readLedger({ epoch, shards, applied }, ports);
   const endings = latest.read(directory, { epoch, shards });
-  const tables = new Map<string, { path: string; last: string }>();
+  const tables = new Map<string, TableRow>();
   for (const folder of ['results', 'failures'] as const)
     for (const { result, path } of readTables(openForReading(output), epoch, folder))
-      tables.set(keyOf(result.item, result.token), { path, last: lastLines.of(result) });
+      tables.set(keyOf(result.item, result.token), {
+        path,
+        last: lastLines.of(result),
+        isTruncated: speakerOf(result).truncated === true,
+      });
   const hosts = new Map(view.members.map(({ incarnation, host }) => [incarnation, host]));
   const isHeld = unfinished && states.some(({ leased }) => leased.size > 0);
   const living = isHeld ? await livingOf({ directory, clock }, view) : null;
@@ -256,10 +294,8 @@ const readJobResults = async (
       const newest = endings.get(item);
       const ending = newest?.token === state.grants ? newest : undefined;
       const path = pathOf(item, state, { ending, tables });
-      const known = ending?.last ?? tables.get(keyOf(item, state.grants))?.last;
-      const { stdout, stderr } = ending?.result ?? {};
-      const isSilent = stdout?.bytes === 0 && (status !== 'failed' || stderr?.bytes === 0);
-      const last = known ?? (path === null || isSilent ? '' : lastLines.at(path));
+      const row = tables.get(keyOf(item, state.grants));
+      const last = lastLineOf({ status, path, ending }, row, lastLines);
       const told = ending === undefined ? undefined : { ...ending, last };
       found.push(resultOf(item, { status, path, state, ending: told }));
     }

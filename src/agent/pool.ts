@@ -10,7 +10,7 @@
 import { FlockstepError } from '../errors.ts';
 import { invariant } from '../assert.ts';
 import { contentDigest } from '../protocol/content.ts';
-import { STDOUT_KEPT_BYTES } from '../protocol/limits.ts';
+import { RESULT_TAIL_BYTES, STDOUT_KEPT_BYTES } from '../protocol/limits.ts';
 import type { Clock } from '../ports/clock.ts';
 import type {
   Assignment,
@@ -94,6 +94,7 @@ export class ClientPool implements WorkerPool {
       exitStatus,
       stdout: digestOf(stdout),
       stdoutBase64: kept,
+      stdoutTailBase64: Buffer.from(stdout.subarray(-RESULT_TAIL_BYTES)).toString('base64'),
       ...(failed === null ? {} : { failed }),
     });
   }

@@ -98,7 +98,7 @@ export const FLAGS = {
   ),
   'max-output': flag(
     bytes(),
-    'this much is kept of each output stream of one execution; what is cut is told',
+    'this much is kept of the beginning of each output stream of one execution; after it a line marks the cut, and the end follows',
     `${STREAM_BYTES_MAX_DEFAULT / 2 ** 20}M`,
   ),
   'peer-dir': flag(

@@ -11,11 +11,16 @@ const TITLES = [
 /** As GNU parallel tells a command that took too long. */
 const TIMED_OUT = { exit: -1, signal: constants.signals.SIGTERM };
 
-export const joblogLine = (ended: EndedCommand): string => {
+/** 0 for none. The name of a real-time signal is its number: SIG35. */
+const signalNumber = (name: string | null): number => {
   const signals = constants.signals as Readonly<Record<string, number | undefined>>;
+  return name === null ? 0 : (signals[name] ?? Number(name.slice('SIG'.length)));
+};
+
+export const joblogLine = (ended: EndedCommand): string => {
   const { exit, signal } = ended.timedOut
     ? TIMED_OUT
-    : { exit: ended.exitStatus ?? 0, signal: signals[ended.signal ?? ''] ?? 0 };
+    : { exit: ended.exitStatus ?? 0, signal: signalNumber(ended.signal) };
   return [
     ended.place ?? 0,
     ended.host.replaceAll(/\s/g, '?'),

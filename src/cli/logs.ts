@@ -87,7 +87,7 @@ const missing = (end: End, printed: Printed): string[] =>
     const left = bytes - printed[stream];
     if (left <= 0) return [];
     const why = truncated
-      ? `the last ${left} were cut; --max-output of run and master keeps more`
+      ? `not all were kept; --max-output of run and master keeps more`
       : `${left} are missing: the log could not be written, or is damaged`;
     return [`--- ${stream} had ${bytes} bytes, ${why}\n`];
   });

@@ -184,7 +184,7 @@ export class Outputs {
       last = NEWLINE;
     }
     if (written < bytes && process[stream].writable) {
-      const words = `the last ${plural(bytes - written, 'byte')} of ${stream} were cut; --max-output keeps more`;
+      const words = `${stream} had ${plural(bytes, 'byte')} and was cut; --max-output keeps more`;
       const isLineOpen = process.stderr.isTTY && last !== NEWLINE;
       await printWords(`${isLineOpen ? '\n' : ''}flockstep: ${printable(name)}: ${words}\n`);
     }

@@ -24,7 +24,7 @@ export interface Assignment {
 export interface OutputSpool {
   /** Absolute path on this host; made when needed. */
   readonly directory: string;
-  /** Of each stream; what comes after it is counted and hashed, not kept. */
+  /** The kept beginning of each stream; of the rest only the end is kept (protocol/output-cut.ts). */
   readonly bytesMax: number;
 }
 
@@ -53,9 +53,12 @@ export interface CommandResult {
   readonly stdoutBase64: string;
   /** Standard error, kept in the same way. */
   readonly stderrBase64?: string;
+  /** The last RESULT_TAIL_BYTES of each stream; there at least when the stream is truncated. */
+  readonly stdoutTailBase64?: string;
+  readonly stderrTailBase64?: string;
   /** Unix milliseconds, for people. */
   readonly startedAt?: number;
-  /** Bytes of each stream in its spool file, from the first one on; null: there is no file. */
+  /** Bytes of each stream in its spool file; null: there is no file. */
   readonly spooled?: { readonly stdout: number | null; readonly stderr: number | null };
   /** Whoever worked on it says that it failed, and why. */
   readonly failed?: string;

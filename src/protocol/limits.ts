@@ -103,6 +103,8 @@ export const OUTPUT_BYTES_MAX_DEFAULT = 256 * 1024 * 1024;
 export const STREAM_BYTES_MAX_DEFAULT = 64 * 1024 * 1024;
 /** Standard output kept in a published result; the digest always covers all of it. */
 export const STDOUT_KEPT_BYTES = 64 * 1024;
+/** The end of a longer stream that a worker reports, for the last line of a failure. */
+export const RESULT_TAIL_BYTES = 4096;
 export const MAX_ATTEMPTS_DEFAULT = 3;
 /** Refused inputs that a report lists by name; it counts all. */
 export const REFUSED_INPUTS_LISTED = 100;

@@ -9,6 +9,7 @@
 import { openRecord, sealRecord, type Opened, type RecordKind } from './envelope.ts';
 import type { AttemptResult, Parameters } from './lease.ts';
 import { isResult, whyResult, type Result } from './generated/result.ts';
+import { lastLineOfCut, tailOf } from './output-cut.ts';
 import { lastLine } from './text.ts';
 
 export const RESULT: RecordKind<Result> = {
@@ -80,7 +81,8 @@ export interface KeptStream {
 /** A kept part that was cut inside a character is still text. */
 const keptText = (base64: string, isCut: boolean): ReturnType<typeof textOrBase64> => {
   const kept = Buffer.from(base64, 'base64');
-  return textOrBase64(isCut ? kept.subarray(0, wholeCharacters(kept)) : kept);
+  const isBeginning = isCut && tailOf(kept) === null;
+  return textOrBase64(isBeginning ? kept.subarray(0, wholeCharacters(kept)) : kept);
 };
 
 const pick = <K extends keyof AttemptResult>(
@@ -188,10 +190,13 @@ export const heldResult = (sealed: string): Result | null => {
 export const speakerOf = (result: Result): Result['stdout'] | Result['stderr'] =>
   result.reason === undefined || result.stderr.bytes === 0 ? result.stdout : result.stderr;
 
-/** Last line of what speaks for it; '' where there is none, or the record does not hold all of it. */
+/** Last line of what speaks for it; '' where there is none, or the record does not hold its end. */
 export const lastWordOf = (result: Result): string => {
   const { truncated = false, text, base64 } = speakerOf(result);
-  return truncated ? '' : lastLine(text ?? Buffer.from(base64 ?? '', 'base64').toString('utf8'));
+  if (!truncated) return lastLine(text ?? Buffer.from(base64 ?? '', 'base64').toString('utf8'));
+  return lastLineOfCut(
+    typeof text === 'string' ? Buffer.from(text) : Buffer.from(base64 ?? '', 'base64'),
+  );
 };
 
 /** How the attempt ended of which a result tells. */

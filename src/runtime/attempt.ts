@@ -1,6 +1,7 @@
 /** One execution of an item as this master judges and counts it. */
 import type { CommandResult, StreamDigest } from '../ports/workers.ts';
 import { contentDigest } from '../protocol/content.ts';
+import { lastLineOfTail } from '../protocol/output-cut.ts';
 import { lastLine, timeText } from '../protocol/text.ts';
 import type { AttemptResult, Lease } from './ledger.ts';
 import type { MasterOptions } from './options.ts';
@@ -93,14 +94,14 @@ export const noResult = (
   ...{ durationMs: 0, stdout: NOTHING, stderr: NOTHING, stdoutBase64: '', stderrBase64: '' },
 });
 
-/** Last line that the command wrote on standard error, else on standard output, as far as it was kept. */
-export const saidBy = ({
-  stderrBase64 = '',
-  stdoutBase64 = '',
-}: Partial<Pick<CommandResult, 'stderrBase64' | 'stdoutBase64'>>): string =>
-  [stderrBase64, stdoutBase64]
-    .map((base64) => lastLine(Buffer.from(base64, 'base64').toString('utf8')))
-    .find((line) => line !== '') ?? '';
+const lastLineOf = (result: CommandResult, stream: 'stdout' | 'stderr'): string =>
+  result[stream].truncated
+    ? lastLineOfTail(Buffer.from(result[`${stream}TailBase64`] ?? '', 'base64'))
+    : lastLine(Buffer.from(result[`${stream}Base64`] ?? '', 'base64').toString('utf8'));
+
+/** Last line that the command wrote on standard error, else on standard output. */
+export const saidBy = (result: CommandResult): string =>
+  lastLineOf(result, 'stderr') || lastLineOf(result, 'stdout');
 
 const HOST_CHARACTERS_MAX = 128;
 

@@ -8,7 +8,7 @@
  */
 import { invariant } from '../assert.ts';
 import { contentDigest } from '../protocol/content.ts';
-import { STDOUT_KEPT_BYTES } from '../protocol/limits.ts';
+import { RESULT_TAIL_BYTES, STDOUT_KEPT_BYTES } from '../protocol/limits.ts';
 import type {
   Assignment,
   CommandResult,
@@ -63,6 +63,9 @@ const digestOf = (bytes: Uint8Array): StreamDigest => ({
 
 const keptOf = (bytes: Uint8Array): string =>
   Buffer.from(bytes.subarray(0, STDOUT_KEPT_BYTES)).toString('base64');
+
+const tailOf = (bytes: Uint8Array): string =>
+  Buffer.from(bytes.subarray(-RESULT_TAIL_BYTES)).toString('base64');
 
 /** TERM, then KILL: how long a killed command takes to be gone. */
 const KILL_MS = 2;
@@ -231,6 +234,8 @@ export class SimulatedWorkers implements WorkerPool {
       stderr: digestOf(stderr),
       stdoutBase64: keptOf(stdout),
       stderrBase64: keptOf(stderr),
+      stdoutTailBase64: tailOf(stdout),
+      stderrTailBase64: tailOf(stderr),
     };
   }
 

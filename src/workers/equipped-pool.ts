@@ -60,9 +60,11 @@ const make = (path: string): void => {
 };
 
 /** Last lines of what it said. */
-const lastLines = ({ stderrBase64 = '', stdoutBase64 }: CommandResult): string => {
+const lastLines = (result: CommandResult): string => {
   const textOf = (base64: string): string => Buffer.from(base64, 'base64').toString('utf8').trim();
-  const text = textOf(stderrBase64) || textOf(stdoutBase64);
+  const text =
+    textOf(result.stderrTailBase64 ?? result.stderrBase64 ?? '') ||
+    textOf(result.stdoutTailBase64 ?? result.stdoutBase64);
   return text
     .split(/[\r\n]+/)
     .slice(-LINES_SAID)

@@ -1,6 +1,6 @@
 /**
- * What one command wrote: digest and count of everything, the kept beginning, log records, and
- * the whole in files where it is longer than the kept beginning.
+ * What one command wrote: digest and count of everything, and what --max-output keeps of it
+ * (output-limit.ts) as log records, in the result, and in files where the result is too small.
  *
  * Log records hold text wherever the bytes are UTF-8 without NUL; chunks are cut between characters, so that a
  * character split by a pipe read does not turn its neighbours into base64. Small writes that
@@ -10,10 +10,11 @@
 import { createHash, type Hash } from 'node:crypto';
 import { isUtf8 } from 'node:buffer';
 import { join } from 'node:path';
-import { STDOUT_KEPT_BYTES } from '../protocol/limits.ts';
+import { RESULT_TAIL_BYTES, STDOUT_KEPT_BYTES } from '../protocol/limits.ts';
 import { wholeCharacters } from '../protocol/result.ts';
 import type { LogRecord } from '../protocol/generated/log-record.ts';
 import type { CommandResult, OutputSpool, StreamDigest } from '../ports/workers.ts';
+import { NO_BYTES, OutputLimit, TailBuffer } from './output-limit.ts';
 import { SpoolFile } from './spool-file.ts';
 
 export type StreamName = 'stdout' | 'stderr';
@@ -28,14 +29,22 @@ class StreamState {
   hash: Hash | null = null;
   kept: Buffer[] = [];
   keptBytes = 0;
-  loggedBytes = 0;
+  /** The end of a stream that the result does not hold whole. */
+  tail: TailBuffer | null = null;
   /** The beginning of a character whose rest has not come yet. */
-  carry: Buffer = Buffer.alloc(0);
+  carry: Buffer = NO_BYTES;
   spool: SpoolFile | null = null;
+  readonly logLimit: OutputLimit;
+  readonly resultLimit: OutputLimit;
+
+  constructor({ bytesMax, spool }: OutputOptions) {
+    this.logLimit = new OutputLimit(bytesMax);
+    this.resultLimit = new OutputLimit(spool?.bytesMax ?? bytesMax);
+  }
 }
 
 export interface OutputOptions {
-  /** Kept of each stream in the log, and at most so much in the result. */
+  /** The kept beginning of each stream in the log, and in the result unless `spool` says. */
   readonly bytesMax: number;
   readonly item: string;
   readonly token: number;
@@ -46,19 +55,17 @@ export interface OutputOptions {
 }
 
 type OutputEnd = Required<Pick<CommandResult, 'stdoutBase64' | 'stderrBase64'>> &
-  Pick<CommandResult, 'stdout' | 'stderr' | 'spooled'>;
+  Pick<CommandResult, 'stdout' | 'stderr' | 'spooled' | 'stdoutTailBase64' | 'stderrTailBase64'>;
 
 export class CommandOutput {
   private readonly options: OutputOptions;
-  private readonly streams: Record<StreamName, StreamState> = {
-    stdout: new StreamState(),
-    stderr: new StreamState(),
-  };
+  private readonly streams: Record<StreamName, StreamState>;
   private pending: { stream: StreamName; at: number; chunks: Buffer[]; bytes: number } | null =
     null;
 
   constructor(options: OutputOptions) {
     this.options = options;
+    this.streams = { stdout: new StreamState(options), stderr: new StreamState(options) };
   }
 
   /** Null, or until when no more should come: a file is behind. */
@@ -67,26 +74,37 @@ export class CommandOutput {
     state.bytes += chunk.length;
     state.hash ??= createHash('sha256');
     state.hash.update(chunk);
-    const part = chunk.subarray(0, this.keptBytesMax - state.keptBytes);
-    if (part.length > 0) state.kept.push(part);
-    state.keptBytes += part.length;
-    const room = this.options.bytesMax - state.loggedBytes;
-    if (room > 0) this.pend(stream, chunk.subarray(0, room), at);
-    const rest = chunk.subarray(part.length);
-    return rest.length === 0 ? null : this.spool(stream, rest);
+    if (state.tail === null && state.bytes > this.wholeBytesMax) {
+      state.tail = new TailBuffer(RESULT_TAIL_BYTES);
+      for (const earlier of state.kept) state.tail.push(earlier);
+    }
+    state.tail?.push(chunk);
+    this.pend(stream, state.logLimit.push(chunk), at);
+    return this.keep(stream, state.resultLimit.push(chunk));
   }
 
-  private get keptBytesMax(): number {
-    return Math.min(STDOUT_KEPT_BYTES, this.options.bytesMax);
+  /** Up to here a stream stands whole in the result. */
+  private get wholeBytesMax(): number {
+    const { spool, bytesMax } = this.options;
+    // The last bytes before the limit may be held back, as part of a character.
+    return Math.min(STDOUT_KEPT_BYTES, (spool?.bytesMax ?? bytesMax) - 1);
+  }
+
+  private keep(stream: StreamName, chunk: Buffer): Promise<void> | null {
+    const state = this.streams[stream];
+    const part = chunk.subarray(0, STDOUT_KEPT_BYTES - state.keptBytes);
+    if (part.length > 0) state.kept.push(part);
+    state.keptBytes += part.length;
+    return part.length === chunk.length ? null : this.spool(stream, chunk.subarray(part.length));
   }
 
   private spool(stream: StreamName, rest: Buffer): Promise<void> | null {
     const state = this.streams[stream];
     const { spool, onSpoolFailure } = this.options;
-    if (spool === undefined || spool.bytesMax <= state.keptBytes) return null;
+    if (spool === undefined) return null;
     if (state.spool === null) {
       const path = join(spool.directory, stream);
-      state.spool = new SpoolFile(path, spool.bytesMax, (error) => onSpoolFailure(stream, error));
+      state.spool = new SpoolFile(path, (error) => onSpoolFailure(stream, error));
       void state.spool.write(Buffer.concat(state.kept));
     }
     return state.spool.write(rest);
@@ -106,11 +124,16 @@ export class CommandOutput {
 
   /** True when the log holds less of the stream than was written. */
   isLogTruncated(stream: StreamName): boolean {
-    return this.streams[stream].bytes > this.streams[stream].loggedBytes;
+    return this.streams[stream].logLimit.isCut;
   }
 
   /** Resolves when the files are written. */
   async end(at: number): Promise<OutputEnd> {
+    for (const stream of ['stdout', 'stderr'] as const) {
+      const { logLimit, resultLimit } = this.streams[stream];
+      this.pend(stream, logLimit.end(), at);
+      void this.keep(stream, resultLimit.end());
+    }
     this.flush();
     for (const stream of ['stdout', 'stderr'] as const)
       this.logBytes(stream, this.streams[stream].carry, at);
@@ -124,16 +147,18 @@ export class CommandOutput {
       stderr: digestOf(stderr),
       stdoutBase64: Buffer.concat(stdout.kept).toString('base64'),
       stderrBase64: Buffer.concat(stderr.kept).toString('base64'),
+      ...(stdout.tail === null ? {} : { stdoutTailBase64: stdout.tail.bytes.toString('base64') }),
+      ...(stderr.tail === null ? {} : { stderrTailBase64: stderr.tail.bytes.toString('base64') }),
       ...(this.options.spool === undefined ? {} : { spooled }),
     };
   }
 
   private pend(stream: StreamName, chunk: Buffer, at: number): void {
+    if (chunk.length === 0) return;
     if (this.pending !== null && this.pending.stream !== stream) this.flush();
     this.pending ??= { stream, at, chunks: [], bytes: 0 };
     this.pending.chunks.push(chunk);
     this.pending.bytes += chunk.length;
-    this.streams[stream].loggedBytes += chunk.length;
     if (this.pending.bytes >= RECORD_DATA_BYTES) this.flush();
   }
 

@@ -1,9 +1,9 @@
 /**
  * One output stream of one command as a file, written behind the command.
  *
- * Guarantee: the file holds the stream from its first byte on, up to the limit or the first write
- * that failed; that failure is told and ends no command. At most SPOOL_BACKLOG_BYTES and one chunk
- * wait in memory when the caller heeds what write() returns. Not guaranteed: durability.
+ * Guarantee: the file holds the stream from its first byte on, up to the first write that failed;
+ * that failure is told and ends no command. At most SPOOL_BACKLOG_BYTES and one chunk wait in
+ * memory when the caller heeds what write() returns. Not guaranteed: durability.
  */
 import { close, createWriteStream, mkdir, open, write, writev, type WriteStream } from 'node:fs';
 import { dirname } from 'node:path';
@@ -25,14 +25,12 @@ const openWithParents = (
 
 export class SpoolFile {
   private readonly stream: WriteStream;
-  private room: number;
   private isOpen = false;
   private isOver = false;
   private readonly closed: Promise<void>;
   private goOn: () => void = () => {};
 
-  constructor(path: string, bytesMax: number, onFailure: (error: Error) => void) {
-    this.room = bytesMax;
+  constructor(path: string, onFailure: (error: Error) => void) {
     this.stream = createWriteStream(path, {
       highWaterMark: SPOOL_BACKLOG_BYTES,
       fs: { open: openWithParents, write, writev, close },
@@ -53,10 +51,7 @@ export class SpoolFile {
 
   /** Null, or until when no more should be given. */
   write(chunk: Buffer): Promise<void> | null {
-    const part = chunk.subarray(0, this.room);
-    if (part.length === 0 || this.isOver) return null;
-    this.room -= part.length;
-    if (this.stream.write(part)) return null;
+    if (this.isOver || this.stream.write(chunk)) return null;
     return new Promise((resolve) => {
       this.goOn = resolve;
     });

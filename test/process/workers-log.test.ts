@@ -5,6 +5,7 @@ import { appendFileSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import test from 'node:test';
 import { layout } from '../../src/protocol/layout.ts';
+import { tailOf } from '../../src/protocol/output-cut.ts';
 import { isLogRecord } from '../../src/protocol/generated/log-record.ts';
 import { extractLog, type LogEntry } from '../../src/workers/log.ts';
 import { LogWriter } from '../../src/workers/log-writer.ts';
@@ -82,7 +83,9 @@ test('each stream is logged up to its bound, and the end record says so', async 
   });
   await bench.pool.shutdown({ seed: itemId(1), graceMs: 10_000 });
   const entries = [...extractLog(directory, EPOCH, itemId(1))];
-  assert.equal(output(entries, 'stdout').length, outputBytesMax);
+  const stdout = output(entries, 'stdout');
+  assert.equal(stdout.indexOf('\n[flockstep: '), outputBytesMax - 1, 'cut between characters');
+  assert.equal(tailOf(stdout)?.length, 65_535);
   assert.equal(output(entries, 'stderr').length, 200_000);
   const end = entries.at(-1);
   assert.ok(end?.kind === 'end');

@@ -14,6 +14,7 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import test from 'node:test';
 import { STDOUT_KEPT_BYTES } from '../../src/protocol/limits.ts';
+import { cutMarker } from '../../src/protocol/output-cut.ts';
 import type { OutputSpool } from '../../src/ports/workers.ts';
 import { mountSmall } from './bad-input-helpers.ts';
 import { flockstep, makeGround, waitUntil } from './cli-helpers.ts';
@@ -81,15 +82,20 @@ test('I9: a stream longer than its kept part stands whole in a file, a shorter o
   assert.equal((await bench.run(shell('seq 1000000'))).spooled, undefined, 'only where asked');
 });
 
-test('I9: a file ends at its limit, and the rest is still counted', async (t) => {
+test('I9: a file holds the beginning and the end, and the rest is still counted', async (t) => {
   const bench = await startPool(t, { outputBytesMax: 1000 });
   const bytesMax = 100_000;
   const directory = join(bench.directory, 'spool');
   const result = await bench.run(shell('seq 1000000'), { spool: { directory, bytesMax } });
-  assert.deepEqual(result.spooled, { stdout: bytesMax, stderr: null });
-  assert.equal(statSync(join(directory, 'stdout')).size, bytesMax);
-  assert.equal(result.stdout.bytes, 6_888_896);
-  assert.equal(Buffer.from(result.stdoutBase64, 'base64').length, 1000, 'the pool’s own limit');
+  const file = readFileSync(join(directory, 'stdout'), 'latin1');
+  const whole = spawnSync('seq', ['1000000'], { encoding: 'latin1', maxBuffer: 2 ** 23 }).stdout;
+  const marker = cutMarker(whole.length - bytesMax - 65_536, 65_536);
+  assert.equal(file, whole.slice(0, bytesMax) + marker + whole.slice(-65_536));
+  assert.deepEqual(result.spooled, { stdout: file.length, stderr: null });
+  assert.deepEqual(
+    [result.stdout.bytes, result.stdout.sha256],
+    [whole.length, sha256(Buffer.from(whole))],
+  );
 });
 
 test('I9: a slow file system stops only the command that writes to it, with bounded memory', async (t) => {
@@ -187,7 +193,7 @@ test('I9: logs hold 2 MB whole, and say what --max-output has cut', async (t) =>
   const heads = whole.length - 1_988_895 - 1_288_895;
   assert.ok(heads > 0 && heads < 400, 'all of it, and two lines around');
   assert.match(whole, /\n300000\n/);
-  assert.doesNotMatch(whole, /were cut/);
+  assert.doesNotMatch(whole, /--max-output/);
   assert.match(whole, / on \S+, \d{4}-/);
   const [kept] = recordsIn(join(ground.path, 'whole'), 'results');
   for (const stream of [kept?.stdout, kept?.stderr]) {
@@ -197,14 +203,12 @@ test('I9: logs hold 2 MB whole, and say what --max-output has cut', async (t) =>
     assert.equal(stream?.truncated, true, 'the record has the beginning');
   }
   const cut = await logsAfter(join(ground.path, 'cut'), ['--max-output', '1500k']);
-  assert.match(
-    cut,
-    /--- stdout had 1988895 bytes, the last 452895 were cut; --max-output .* keeps more/,
-  );
+  assert.match(cut, /--- stdout had 1988895 bytes, not all were kept; --max-output .* keeps more/);
   assert.doesNotMatch(cut, /stderr had/);
   const [result] = recordsIn(join(ground.path, 'cut'), 'results');
   const { stdout, stderr } = result ?? {};
-  assert.deepEqual([stdout?.bytes, stdout?.file?.bytes], [1_988_895, 1_536_000]);
+  const keptBytes = 1_536_000 + cutMarker(387_359, 65_536).length + 65_536;
+  assert.deepEqual([stdout?.bytes, stdout?.file?.bytes], [1_988_895, keptBytes]);
   assert.deepEqual([stderr?.bytes, stderr?.file?.bytes], [1_288_895, 1_288_895]);
   const json = await flockstep(t, ['logs', '--output', join(ground.path, 'cut'), '0.txt', '--json'])
     .ended;

@@ -47,14 +47,23 @@ interruptedBy?: string
  * Processes that the command left running outlasted the wait for them.
  */
 leftoversKilled?: true
+/**
+ * The end of a stream that may be truncated.
+ */
+stdoutTailBase64?: string
+/**
+ * The end of a stream that may be truncated.
+ */
+stderrTailBase64?: string
 }
 
-const schema31 = {"$schema":"https://json-schema.org/draft/2020-12/schema","$id":"flockstep-worker-result-v1","title":"WorkerResult","description":"Worker host to master: the command and its whole process group have ended.","type":"object","additionalProperties":false,"required":["schema","worker","item","token","exitStatus","signal","timedOut","startError","durationMs","stdout","stderr","stdoutBase64"],"properties":{"schema":{"const":"flockstep-worker-result-v1","type":"string"},"worker":{"type":"integer","minimum":1,"maximum":65535},"item":{"type":"string","pattern":"^[0-9a-f]{64}$"},"token":{"type":"integer","minimum":1,"maximum":9007199254740991},"released":{"const":true,"type":"boolean","description":"Given back: nothing was begun."},"exitStatus":{"anyOf":[{"type":"integer","minimum":0,"maximum":255},{"type":"null"}]},"signal":{"anyOf":[{"type":"string","pattern":"^SIG[A-Z0-9]{1,12}$"},{"type":"null"}]},"timedOut":{"type":"boolean"},"startError":{"anyOf":[{"type":"string","pattern":"^[^\\u0000]{0,512}$"},{"type":"null"}]},"durationMs":{"type":"number","minimum":0,"maximum":9007199254740991},"stdout":{"type":"object","additionalProperties":false,"required":["bytes","sha256","truncated"],"properties":{"bytes":{"type":"integer","minimum":0,"maximum":9007199254740991},"sha256":{"type":"string","pattern":"^[0-9a-f]{64}$"},"truncated":{"type":"boolean"}}},"stderr":{"type":"object","additionalProperties":false,"required":["bytes","sha256","truncated"],"properties":{"bytes":{"type":"integer","minimum":0,"maximum":9007199254740991},"sha256":{"type":"string","pattern":"^[0-9a-f]{64}$"},"truncated":{"type":"boolean"}}},"stdoutBase64":{"type":"string","pattern":"^[A-Za-z0-9+/]{0,87384}={0,2}$"},"stderrBase64":{"type":"string","pattern":"^[A-Za-z0-9+/]{0,87384}={0,2}$"},"startedAt":{"type":"integer","minimum":0,"maximum":9007199254740991},"spooled":{"type":"object","additionalProperties":false,"required":["stdout","stderr"],"properties":{"stdout":{"anyOf":[{"type":"integer","minimum":0,"maximum":9007199254740991},{"type":"null"}]},"stderr":{"anyOf":[{"type":"integer","minimum":0,"maximum":9007199254740991},{"type":"null"}]}}},"isStopped":{"const":true,"type":"boolean","description":"A KILL message or the end of the master interrupted the command."},"interruptedBy":{"type":"string","pattern":"^SIG[A-Z0-9]{1,12}$","description":"Somebody else sent this signal to the processes of the job while the command ran."},"leftoversKilled":{"const":true,"type":"boolean","description":"Processes that the command left running outlasted the wait for them."}}};
+const schema31 = {"$schema":"https://json-schema.org/draft/2020-12/schema","$id":"flockstep-worker-result-v1","title":"WorkerResult","description":"Worker host to master: the command and its whole process group have ended.","type":"object","additionalProperties":false,"required":["schema","worker","item","token","exitStatus","signal","timedOut","startError","durationMs","stdout","stderr","stdoutBase64"],"properties":{"schema":{"const":"flockstep-worker-result-v1","type":"string"},"worker":{"type":"integer","minimum":1,"maximum":65535},"item":{"type":"string","pattern":"^[0-9a-f]{64}$"},"token":{"type":"integer","minimum":1,"maximum":9007199254740991},"released":{"const":true,"type":"boolean","description":"Given back: nothing was begun."},"exitStatus":{"anyOf":[{"type":"integer","minimum":0,"maximum":255},{"type":"null"}]},"signal":{"anyOf":[{"type":"string","pattern":"^SIG[A-Z0-9]{1,12}$"},{"type":"null"}]},"timedOut":{"type":"boolean"},"startError":{"anyOf":[{"type":"string","pattern":"^[^\\u0000]{0,512}$"},{"type":"null"}]},"durationMs":{"type":"number","minimum":0,"maximum":9007199254740991},"stdout":{"type":"object","additionalProperties":false,"required":["bytes","sha256","truncated"],"properties":{"bytes":{"type":"integer","minimum":0,"maximum":9007199254740991},"sha256":{"type":"string","pattern":"^[0-9a-f]{64}$"},"truncated":{"type":"boolean"}}},"stderr":{"type":"object","additionalProperties":false,"required":["bytes","sha256","truncated"],"properties":{"bytes":{"type":"integer","minimum":0,"maximum":9007199254740991},"sha256":{"type":"string","pattern":"^[0-9a-f]{64}$"},"truncated":{"type":"boolean"}}},"stdoutBase64":{"type":"string","pattern":"^[A-Za-z0-9+/]{0,87384}={0,2}$"},"stderrBase64":{"type":"string","pattern":"^[A-Za-z0-9+/]{0,87384}={0,2}$"},"startedAt":{"type":"integer","minimum":0,"maximum":9007199254740991},"spooled":{"type":"object","additionalProperties":false,"required":["stdout","stderr"],"properties":{"stdout":{"anyOf":[{"type":"integer","minimum":0,"maximum":9007199254740991},{"type":"null"}]},"stderr":{"anyOf":[{"type":"integer","minimum":0,"maximum":9007199254740991},{"type":"null"}]}}},"isStopped":{"const":true,"type":"boolean","description":"A KILL message or the end of the master interrupted the command."},"interruptedBy":{"type":"string","pattern":"^SIG[A-Z0-9]{1,12}$","description":"Somebody else sent this signal to the processes of the job while the command ran."},"leftoversKilled":{"const":true,"type":"boolean","description":"Processes that the command left running outlasted the wait for them."},"stdoutTailBase64":{"type":"string","pattern":"^[A-Za-z0-9+/]{0,5464}={0,2}$","description":"The end of a stream that may be truncated."},"stderrTailBase64":{"type":"string","pattern":"^[A-Za-z0-9+/]{0,5464}={0,2}$","description":"The end of a stream that may be truncated."}}};
 const func0 = Object.prototype.hasOwnProperty;
 const pattern4 = new RegExp("^[0-9a-f]{64}$", "u");
 const pattern5 = new RegExp("^SIG[A-Z0-9]{1,12}$", "u");
 const pattern6 = new RegExp("^[^\\u0000]{0,512}$", "u");
 const pattern9 = new RegExp("^[A-Za-z0-9+/]{0,87384}={0,2}$", "u");
+const pattern12 = new RegExp("^[A-Za-z0-9+/]{0,5464}={0,2}$", "u");
 
 function validate20(data, {instancePath="", parentData, parentDataProperty, rootData=data, dynamicAnchors={}}={}){
 /*# sourceURL="flockstep-worker-result-v1" */;
@@ -984,6 +993,50 @@ var valid0 = _errs77 === errors;
 }
 else {
 var valid0 = true;
+}
+if(valid0){
+if(data.stdoutTailBase64 !== undefined && func0.call(data, "stdoutTailBase64")){
+let data27 = data.stdoutTailBase64;
+const _errs79 = errors;
+if(errors === _errs79){
+if(typeof data27 === "string"){
+if(!pattern12.test(data27)){
+validate20.errors = [{instancePath:instancePath+"/stdoutTailBase64",schemaPath:"#/properties/stdoutTailBase64/pattern",keyword:"pattern",params:{pattern: "^[A-Za-z0-9+/]{0,5464}={0,2}$"},message:"must match pattern \""+"^[A-Za-z0-9+/]{0,5464}={0,2}$"+"\""}];
+return false;
+}
+}
+else {
+validate20.errors = [{instancePath:instancePath+"/stdoutTailBase64",schemaPath:"#/properties/stdoutTailBase64/type",keyword:"type",params:{type: "string"},message:"must be string"}];
+return false;
+}
+}
+var valid0 = _errs79 === errors;
+}
+else {
+var valid0 = true;
+}
+if(valid0){
+if(data.stderrTailBase64 !== undefined && func0.call(data, "stderrTailBase64")){
+let data28 = data.stderrTailBase64;
+const _errs81 = errors;
+if(errors === _errs81){
+if(typeof data28 === "string"){
+if(!pattern12.test(data28)){
+validate20.errors = [{instancePath:instancePath+"/stderrTailBase64",schemaPath:"#/properties/stderrTailBase64/pattern",keyword:"pattern",params:{pattern: "^[A-Za-z0-9+/]{0,5464}={0,2}$"},message:"must match pattern \""+"^[A-Za-z0-9+/]{0,5464}={0,2}$"+"\""}];
+return false;
+}
+}
+else {
+validate20.errors = [{instancePath:instancePath+"/stderrTailBase64",schemaPath:"#/properties/stderrTailBase64/type",keyword:"type",params:{type: "string"},message:"must be string"}];
+return false;
+}
+}
+var valid0 = _errs81 === errors;
+}
+else {
+var valid0 = true;
+}
+}
 }
 }
 }

@@ -1,0 +1,28 @@
+/**
+ * Release e16a3be kept only the beginning of output beyond --max-output. Each job has one item that
+ * is done and one that failed. Both printed 30 000 lines `middle` on each stream, then VERDICT on
+ * standard output and CAUSE on standard error. Only the job `whole` was not cut.
+ */
+import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import test from 'node:test';
+import { readResults } from 'flockstep';
+import { folder } from './support.ts';
+
+test('the last line of stored output is the true one or none, never one from the middle', async (t) => {
+  const root = mkdtempSync(join(tmpdir(), 'flockstep-released-'));
+  t.after(() => rmSync(root, { recursive: true, force: true }));
+  execFileSync('tar', ['-xzf', join(folder, 'state-e16a3be-cut.tgz'), '-C', root]);
+  const linesOf = async (job: string): Promise<string[]> => {
+    const lines: string[] = [];
+    for await (const { status, lastLine } of readResults({ output: join(root, job) }))
+      lines.push(`${status}:${lastLine}`);
+    return lines;
+  };
+  for (const job of ['file', 'inline', 'table'])
+    assert.deepEqual(await linesOf(job), ['done:', 'failed:'], job);
+  assert.deepEqual(await linesOf('whole'), ['done:VERDICT', 'failed:CAUSE']);
+});
