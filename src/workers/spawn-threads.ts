@@ -25,7 +25,7 @@ type Request = { readonly id: number } & (
   | {
       readonly kind: 'start';
       readonly argv: readonly string[];
-      readonly env: Readonly<Record<string, string>>;
+      readonly environment: Readonly<Record<string, string>>;
       readonly stdio: readonly number[];
     }
 );
@@ -48,10 +48,10 @@ class SpawnThread {
   private readonly doorbell = new Int32Array(new SharedArrayBuffer(4));
   private readonly worker: Worker;
 
-  constructor(onLost: () => void) {
+  constructor(common: Readonly<Record<string, string>>, onLost: () => void) {
     this.worker = new Worker(SPAWN_PROGRAM, {
       eval: true,
-      workerData: this.doorbell,
+      workerData: { doorbell: this.doorbell, common },
       env: {},
       execArgv: [],
       resourceLimits: { codeRangeSizeMb: CODE_RANGE_MB },
@@ -127,7 +127,7 @@ export const startInThreads = (common: Readonly<Record<string, string>>): Start 
     const [least] = [...threads].toSorted((a, b) => a.commands.size - b.commands.size);
     if (least !== undefined && (least.commands.size === 0 || threads.size >= THREADS_MAX))
       return least;
-    const thread: SpawnThread = new SpawnThread(() => threads.delete(thread));
+    const thread: SpawnThread = new SpawnThread(common, () => threads.delete(thread));
     threads.add(thread);
     return thread;
   };
@@ -136,7 +136,7 @@ export const startInThreads = (common: Readonly<Record<string, string>>): Start 
       const id = ++count;
       const stdio = [nullDescriptor, stdout.hold(), stderr.hold()];
       const thread = chooseThread();
-      thread.send({ kind: 'start', id, argv, env: { ...common, ...environment }, stdio });
+      thread.send({ kind: 'start', id, argv, environment, stdio });
       thread.commands.set(id, { events, pid: null, waitStatus: null });
     } catch (error) {
       setImmediate(() => events.failed(error));
