@@ -1,8 +1,7 @@
 // Makes what the package ships out of the compiled modules:
 //
-//   dist/src/workers/host.js and the other programs: one file each, in the place of the module it begins with, since
+//   dist/src/cli/answer.js and the other programs: one file each, in the place of the module it begins with, since
 //     to load hundreds of modules takes longer than a short job; the tests run the same files
-//   dist/src/cli/commands.js: all commands as one script, which answer.js loads with its compiled code (precompiled.ts)
 //   dist/library: what other programs import, in a few files, and the types of what is exported
 //   dist/src/report/page.html: the page of `report` with its style and its script, still without data
 //
@@ -10,17 +9,21 @@
 import { createHash } from 'node:crypto';
 import { mkdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { dirname, join, relative, resolve } from 'node:path';
-import { fileURLToPath, pathToFileURL } from 'node:url';
+import { fileURLToPath } from 'node:url';
 import { build, transform } from 'esbuild';
-import { codeFileOf, compiledCodeOf } from '../dist/src/cli/precompiled.js';
 
 const compiled = fileURLToPath(new URL('../dist/src/', import.meta.url));
 const library = fileURLToPath(new URL('../dist/library/', import.meta.url));
-const PROGRAMS = ['fs/lock-process-child.js', 'fs/doctor/child.js', 'workers/host.js'];
+const PROGRAMS = [
+  'cli/answer.js',
+  'fs/lock-process-child.js',
+  'fs/doctor/child.js',
+  'workers/host.js',
+];
 /** By the name under which they are exported. */
 const LIBRARY = { index: 'index.js', testing: 'testing/index.js' };
-/** main.js has it too, and what it holds is one. */
-const SHARED = /\/signals\.js$/;
+/** main.js loads this module first, and answer.js must see the signals that it has held since. */
+const SHARED = join(compiled, 'cli/signals.js');
 
 /** Of a refusal only the path and the message are told: the rest is half of the text. */
 const UNTOLD = /schemaPath:"[^"]*",keyword:"[^"]*",params:\{.*?\},(?=message:)/g;
@@ -43,7 +46,7 @@ const nameModules = (program, read) => {
     try {
       const lines = read(new URL(program), 'utf8').split('\n');
       error.stack = error.stack.replaceAll(/([^ (]+):(\d+):\d+/g, (place, file, line) => {
-        if (file !== program && !program.endsWith(`/${file}`)) return place;
+        if (file !== program) return place;
         const name = lines.slice(0, line).findLast((text) => /^\/\/ \S+\.js$/.test(text));
         return `${place}, ${name?.slice(3)}`;
       });
@@ -62,13 +65,13 @@ const inAscii = (text) =>
     (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`,
   );
 
-const loadModules = (building, directory, adapted = (text) => text) =>
+const loadModules = (building, directory) =>
   building.onLoad({ filter: /\/dist\/src\/.*\.js$/ }, async ({ path }) => {
     const text = await readFile(path, 'utf8');
     if (path.includes('/generated/')) return { contents: await compiledLate(path, text) };
     // Programs and data are found beside the module that names them.
     const own = `new URL('${relative(directory, path)}', import.meta.url).href`;
-    return { contents: adapted(inAscii(text).replaceAll('import.meta.url', own)) };
+    return { contents: inAscii(text).replaceAll('import.meta.url', own) };
   });
 
 const COMMON = {
@@ -112,46 +115,23 @@ const makeLibrary = async () => {
   }
 };
 
-const PROGRAM = { ...COMMON, allowOverwrite: true, sourcemap: true, sourcesContent: false };
-
-const makeProgram = (program) =>
-  build({
-    ...PROGRAM,
+const makeProgram = (program) => {
+  const setup = (building) => {
+    building.onResolve({ filter: /\/signals\.js$/ }, ({ resolveDir, path }) =>
+      resolve(resolveDir, path) === SHARED ? { path: './signals.js', external: true } : null,
+    );
+    loadModules(building, dirname(program));
+  };
+  return build({
+    ...COMMON,
     entryPoints: [program],
     outfile: program,
+    allowOverwrite: true,
+    sourcemap: true,
+    sourcesContent: false,
     banner: { js: BANNER },
-    plugins: [{ name: 'program', setup: (building) => loadModules(building, dirname(program)) }],
+    plugins: [{ name: 'program', setup }],
   });
-
-/** A script, since Node keeps no compiled code of a module. */
-const makeCommands = async () => {
-  const [answer, script] = ['cli/answer.js', 'cli/commands.js'].map((name) => join(compiled, name));
-  const setup = (building) => {
-    building.onResolve({ filter: SHARED }, () => ({ path: './signals.js', external: true }));
-    loadModules(building, dirname(script), (text) =>
-      text.replaceAll('await import(', 'await importPackage('),
-    );
-  };
-  await build({
-    ...PROGRAM,
-    format: 'cjs',
-    entryPoints: [answer],
-    outfile: script,
-    define: { 'import.meta.url': 'programUrl' },
-    banner: {
-      js: `(function (module, require, importPackage, programUrl) { 'use strict';
-(${nameModules.toString()})(programUrl, require('node:fs').readFileSync);`,
-    },
-    footer: { js: '})' },
-    plugins: [{ name: 'commands', setup }],
-  });
-  const url = pathToFileURL(script);
-  await writeFile(codeFileOf(url), compiledCodeOf(url));
-  const loader = `import { runScript } from './precompiled.js';
-import * as signals from './signals.js';
-export const { answer } = runScript(new URL('commands.js', import.meta.url), { './signals.js': signals });
-`;
-  await writeFile(answer, loader);
 };
 
 const page = fileURLToPath(new URL('report/page/', import.meta.url));
@@ -187,6 +167,5 @@ await makePage();
 const programs = PROGRAMS.map((name) => resolve(compiled, name));
 if (!(await isProgram(programs[0]))) {
   await makeLibrary();
-  await makeCommands();
   for (const program of programs) await makeProgram(program);
 }

@@ -1,5 +1,5 @@
 /**
- * Does what the words say: a command, its help, or why they say nothing. One script with all commands once it
+ * Does what the words say: a command, its help, or why they say nothing. One file with all commands once it
  * is built (src/bundle.mjs). No module of it is imported late: Node would parse that module, and all below it, twice.
  */
 import { agent } from './agent.ts';

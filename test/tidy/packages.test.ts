@@ -39,9 +39,6 @@ const manifest = JSON.parse(readFileSync(join(projectRoot, 'package.json'), 'utf
 /** Of the files that are packed, and of their sizes together. */
 const FILES_MAX = 200;
 const BYTES_MAX = 6_000_000;
-/** Counted by itself: its size depends on the version of Node that builds it. */
-const CODE = 'dist/src/cli/commands.code';
-const CODE_BYTES_MAX = 1_500_000;
 
 test('O2: what is packed has the command and the manual, is small, and has all that it loads', () => {
   const words = ['pack', '--dry-run', '--json', '--ignore-scripts'];
@@ -53,10 +50,8 @@ test('O2: what is packed has the command and the manual, is small, and has all t
     assert.ok(paths.includes(path.replace(/^\.\//, '')), path);
   assert.ok(paths.length <= FILES_MAX, `${paths.length} files`);
   const bytes = packed?.files.reduce((sum, { size }) => sum + size, 0) ?? 0;
-  const code = packed?.files.find(({ path }) => path === CODE)?.size ?? 0;
-  assert.ok(code > 0 && code <= CODE_BYTES_MAX, `${code} bytes of compiled code`);
-  assert.ok(bytes - code <= BYTES_MAX, `${bytes - code} bytes`);
-  assert.ok(paths.includes('dist/src/cli/commands.js'));
+  assert.ok(bytes <= BYTES_MAX, `${bytes} bytes`);
+  assert.ok(paths.includes('dist/src/cli/answer.js'));
   const loaded = /(?:\bfrom\s*|\bimport\(?\s*|\brequire\()["'](\.[^"']+)["']/g;
   const missing = paths
     .filter((path) => /\.(js|d\.ts)$/.test(path))
@@ -88,7 +83,7 @@ test('O2: an install from a git URL builds; one without development packages doe
 
 /** Programs that a job starts, and the files beside them that they load at once. */
 const PROGRAMS: Readonly<Record<string, readonly string[]>> = {
-  'cli/commands.js': ['./signals.js'],
+  'cli/answer.js': ['./signals.js'],
   'fs/lock-process-child.js': [],
   'fs/doctor/child.js': [],
   'workers/host.js': [],
@@ -97,9 +92,9 @@ const PROGRAMS: Readonly<Record<string, readonly string[]>> = {
 test('each program that a job starts is one file: to load hundreds takes longer than a short job', () => {
   for (const [program, expected] of Object.entries(PROGRAMS)) {
     const text = readFileSync(join(projectRoot, 'dist/src', program), 'utf8');
-    const loaded = [
-      ...text.matchAll(/^(?:import|\}|var \w+ = require\() ?.*?"(\.[^"]+)"\)?;$/gm),
-    ].map((match) => match[1]);
+    const loaded = [...text.matchAll(/^(?:import|\}) ?.*?"(\.[^"]+)";$/gm)].map(
+      (match) => match[1],
+    );
     assert.deepEqual([...new Set(loaded)], expected, program);
   }
 });
@@ -110,9 +105,17 @@ test('the trace of an error in such a program names functions and their modules'
   assert.match(stderr, /at invariant \(.*lock-process-child\.js:\d+:\d+, assert\.js\)/);
 });
 
-test('so does the trace of an error in the script of all commands', () => {
+test('so does the trace of an error in the bundle of all commands', () => {
   const breaking = 'data:text/javascript,process.exit = () => { throw new Error("broken") }';
   const words = ['--import', breaking, join(projectRoot, 'dist/src/cli/main.js'), '--help'];
   const { stderr } = spawnSync(process.execPath, words, { encoding: 'utf8' });
-  assert.match(stderr, /at exitWith \(.*commands\.js:\d+:\d+, cli\/guard\.js\)/);
+  assert.match(stderr, /at exitWith \(.*answer\.js:\d+:\d+, cli\/guard\.js\)/);
+});
+
+// V8 accepts code that another release of the same major version of Node compiled, and can crash on it.
+test('no program gives compiled code to V8', () => {
+  for (const program of ['cli/main.js', ...Object.keys(PROGRAMS)]) {
+    const text = readFileSync(join(projectRoot, 'dist/src', program), 'utf8');
+    assert.ok(!/cachedData|CompileCache/i.test(text), program);
+  }
 });
