@@ -14,6 +14,7 @@ import type { Procedure } from '../protocol/calls/procedure.ts';
 import type { Clock } from '../ports/clock.ts';
 import type { WorkerPool } from '../ports/workers.ts';
 import type { Calls } from '../runtime/calls/service.ts';
+import { Lifetime } from '../runtime/lifetime.ts';
 import type { MasterControl } from '../runtime/membership.ts';
 import type { MasterEvent, MasterOutcome } from '../runtime/options.ts';
 import { answerOf, messageOfEvent } from './events.ts';
@@ -60,6 +61,7 @@ export class Agent {
   /** Resolves to the exit status, after `ended` was sent. */
   readonly ended: Promise<number>;
   private readonly world: AgentWorld;
+  private readonly lifetime = new Lifetime();
   private readonly pool: ClientPool;
   private readonly served: Served;
   private readonly exchanges: Exchanges;
@@ -80,8 +82,8 @@ export class Agent {
   private onRoom = (): void => {};
 
   constructor(world: AgentWorld) {
-    this.world = world;
-    const { clock, send, workers } = world;
+    this.world = { ...world, clock: this.lifetime.clock(world.clock) };
+    const { clock, send, workers } = this.world;
     this.pool = new ClientPool({ size: workers, clock, send });
     this.served = new Served(send);
     this.exchanges = new Exchanges(clock);
@@ -350,6 +352,7 @@ export class Agent {
     }
     this.open.clear();
     this.served.close();
+    this.lifetime.end();
     const error = this.failed
       ? { code: 'E_USAGE', message: `${BAD_LINES_MAX} lines were no requests` }
       : outcome.error;

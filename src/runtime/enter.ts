@@ -3,7 +3,7 @@
  * life from then on. What the master does in the view is its caller's.
  *
  * Guarantee: whatever happens, `enterView` resolves with a value (it never rejects), and nothing that it
- * opened stays open. Residual: a master stopped by SIGKILL ends without an outcome; the others see its
+ * opened stays open or goes on waiting. Residual: a master stopped by SIGKILL ends without an outcome; the others see its
  * register stand still.
  */
 import { FlockstepError, boundedText, isFlockstepError, type ErrorCode } from '../errors.ts';
@@ -22,6 +22,7 @@ import { crowdBeatMs } from '../protocol/pace.ts';
 import { newFrameState } from '../protocol/register.ts';
 import { boundedWith } from '../protocol/text.ts';
 import { CarrierControl } from './carrier.ts';
+import { Lifetime } from './lifetime.ts';
 import { observeInputs, type QualificationInputs } from './litmus-inputs.ts';
 import { FirstError, type MasterControl, type ViewMembership } from './membership.ts';
 import { STOPPED_EARLY, type ControlOptions, type ControlPorts } from './options.ts';
@@ -59,7 +60,9 @@ export const enterView = async <O extends ControlOptions, P extends ControlPorts
   stay: Stay<O, P, T>,
 ): Promise<T> => {
   const { options, control } = given;
-  const { clock, log } = given.ports;
+  const lifetime = new Lifetime();
+  const clock = lifetime.clock(given.ports.clock);
+  const { log } = given.ports;
   const carrier = new CarrierControl({
     clock,
     option: options.carrier ?? 'auto',
@@ -73,6 +76,8 @@ export const enterView = async <O extends ControlOptions, P extends ControlPorts
   const patience = new Patience({ clock, log, memberTtlMs, signal: heart.signal });
   const ports = {
     ...patientPorts(given.ports, patience),
+    clock,
+    wakeup: lifetime.wakeup(given.ports.wakeup),
     reach: reachBoth(given.ports.reach, carrier),
   };
   const entry = { ...given, ports };
@@ -117,6 +122,7 @@ export const enterView = async <O extends ControlOptions, P extends ControlPorts
     return stay.outside(tellFailure(failure, own));
   } finally {
     heart.abort();
+    lifetime.end();
     own?.close();
     ports.wakeup.close();
     ports.locks.close?.();

@@ -126,6 +126,8 @@ export class Session {
     const { life, term } = this;
     const { own, rank } = this.membership;
     life.happens({ kind: 'over' });
+    // A master that leaves alone learns of it in the middle of its main loop, which has ended nothing.
+    if (alone) await Promise.all([term.endCalls(), this.stopWork()]);
     term.proving.reportRenewals();
     const isStopped = this.proof === null && !alone;
     const failures = isStopped ? ((await life.job.work?.failures.afterStop()) ?? null) : null;
@@ -165,6 +167,11 @@ export class Session {
       rank,
       summary,
     };
+  }
+
+  private stopWork(): Promise<void> {
+    const stopped = async (): Promise<void> => this.life.job.work?.stopped();
+    return quietly(this.membership.ports, 'what is under way', stopped);
   }
 
   private async shutdownWorkers(): Promise<boolean> {
@@ -207,8 +214,7 @@ export class Session {
     life.job.pool?.killAll();
     // The generation under way ends by its own deadline, or at once when a peer has told its failure:
     // all masters count the same generations. A result on its way becomes visible meanwhile, or never.
-    const stopped = async (): Promise<void> => life.job.work?.stopped();
-    await Promise.all([calls, proving.settled(), quietly(ports, 'what is under way', stopped)]);
+    await Promise.all([calls, proving.settled(), this.stopWork()]);
     proving.concede(error);
     proving.reportRenewals();
     const graceMs = options.shutdownGraceMs + KILL_MARGIN_MS;

@@ -35,6 +35,7 @@ export const startInDirectory = async (
   const clock = new RealClock();
   const startedMs = clock.now();
   const channels: { close(): void }[] = [];
+  const ends: Promise<unknown>[] = [];
   const start = async (rank: number): Promise<TestMember> => {
     const master = optionsOf(options, rank);
     const seat: Seat = {
@@ -63,14 +64,25 @@ export const startInDirectory = async (
     };
     const { channel, entered } = enterCluster(seat, master, options.memberOf?.(rank) ?? {});
     channels.push(channel);
+    ends.push(entered.then((member) => member.ended).catch(() => undefined));
     return Object.assign(await entered, {
       kill: () => cannot('killed'),
       pause: () => cannot('paused'),
     });
   };
+  const close = async (): Promise<void> => {
+    for (const channel of channels) channel.close();
+    const bound = new AbortController();
+    await Promise.race([Promise.all(ends), clock.sleep(ENDING_MS_MAX, bound.signal)]);
+    bound.abort();
+  };
   const members = await Promise.all(
     Array.from({ length: options.masters }, (_, rank) => start(rank)),
-  );
+  ).catch(async (error: unknown) => {
+    // The caller gets no cluster that it could close, and the other members may be running.
+    await close();
+    throw error;
+  });
   return {
     members,
     add: () => adding(options, members, start),
@@ -79,12 +91,6 @@ export const startInDirectory = async (
       return clock.now() - startedMs;
     },
     sleep: (ms) => clock.sleep(ms),
-    close: async () => {
-      for (const channel of channels) channel.close();
-      const ended = members.map((member) => member.ended.catch(() => undefined));
-      const bound = new AbortController();
-      await Promise.race([Promise.all(ended), clock.sleep(ENDING_MS_MAX, bound.signal)]);
-      bound.abort();
-    },
+    close,
   };
 };

@@ -93,6 +93,8 @@ export class HostedWorkerPool implements WorkerPool {
   private shutdownState: ShutdownState | null = null;
   private shutdownEnded: (() => void) | null = null;
   private shutdownResult: Promise<ShutdownOutcome> | null = null;
+  /** Deadlines for answers of the host, which end with it. */
+  private readonly hostTimers: NodeJS.Timeout[] = [];
   private dead = false;
 
   constructor(options: PoolOptions) {
@@ -136,7 +138,7 @@ export class HostedWorkerPool implements WorkerPool {
       this.fail(`worker host was not ready within ${START_MS_MAX} ms`);
     }, START_MS_MAX);
     // A shutdown may come before the last READY: then nobody waits for this any more.
-    timer.unref();
+    this.hostTimers.push(timer.unref());
     this.spawnHost();
     try {
       await started;
@@ -197,12 +199,13 @@ export class HostedWorkerPool implements WorkerPool {
     });
     const asked = [...this.given];
     const boundMs = this.options.killGraceMs + KILL_ANSWER_MS_MAX;
-    setTimeout(() => {
+    const timer = setTimeout(() => {
       const silent = asked.filter(([worker, assignment]) => this.given.get(worker) === assignment);
       if (silent.length === 0) return;
       const workers = silent.map(([worker]) => worker).join(', ');
       this.fail(`the commands of worker ${workers} were not ended within ${boundMs / 1000} s`);
-    }, boundMs).unref();
+    }, boundMs);
+    this.hostTimers.push(timer.unref());
   }
 
   /** Afterwards the host is gone and no process group of this pool is left, clean or not. */
@@ -383,6 +386,7 @@ export class HostedWorkerPool implements WorkerPool {
   private fail(reason: string): void {
     if (this.dead) return;
     this.dead = true;
+    for (const timer of this.hostTimers) clearTimeout(timer);
     this.host?.kill('SIGKILL');
     for (const group of this.groups.values()) signalGroup(group, 'SIGKILL');
     // Also what was started and never reported; after every worker's ACK there is no such thing.

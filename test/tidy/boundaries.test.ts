@@ -68,7 +68,7 @@ const NODE_MODULES: Readonly<Record<string, readonly string[]>> = {
   protocol: ['node:crypto'],
   ports: [],
   sim: ['node:crypto', 'node:events', 'node:path'],
-  runtime: ['node:crypto'],
+  runtime: ['node:crypto', 'node:events'],
   observe: [],
   schema: [],
   report: ['node:zlib'],

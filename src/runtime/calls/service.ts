@@ -228,13 +228,20 @@ export class CallService implements Calls {
     const { clock } = this.context.ports;
     this.stopping.abort();
     this.context.ports.wakeup.nudge();
-    await this.replying;
+    // No answer can arrive any more, so callers need not wait for the procedures that still run here.
+    await Promise.all([this.replying, this.context.mayAct() ? null : this.closeRequesters()]);
     if (this.context.mayAct()) await this.mail.delivered(clock.now() + DELIVERY_MS);
-    await Promise.all([...this.requesters.values()].map((requester) => requester.close()));
+    await this.closeRequesters();
     await this.mail.close();
   }
 
   // --- inside -----------------------------------------------------------------------------------
+
+  private async closeRequesters(): Promise<void> {
+    const requesters = [...this.requesters.values()];
+    this.requesters.clear();
+    await Promise.all(requesters.map((requester) => requester.close()));
+  }
 
   private endpointOf(peer: number | string): string {
     const { rank, peers } = this.context;

@@ -1,0 +1,42 @@
+/** A Node program in a process of its own, which must end by itself. */
+import assert from 'node:assert/strict';
+import { spawn, type ChildProcess } from 'node:child_process';
+import { once } from 'node:events';
+import { fileURLToPath } from 'node:url';
+import type { TestContext } from 'node:test';
+
+const LEFT_TIMERS = fileURLToPath(new URL('../support/left-timers.js', import.meta.url));
+const LIMIT_MS = 60_000;
+
+export interface OwnProcess {
+  readonly child: ChildProcess;
+  /** Its standard output. Rejects unless it has ended with status 0 and left no timer. */
+  readonly ended: Promise<string>;
+}
+
+export const startProgram = (
+  context: TestContext,
+  words: readonly string[],
+  cwd: string,
+): OwnProcess => {
+  // With this variable, an example that uses node:test would report to the runner of this test.
+  const { NODE_TEST_CONTEXT: _, ...environment } = process.env;
+  const child = spawn(process.execPath, ['--import', LEFT_TIMERS, ...words], {
+    cwd,
+    env: { ...environment, TMPDIR: cwd },
+    stdio: ['ignore', 'pipe', 'pipe'],
+    timeout: LIMIT_MS,
+    killSignal: 'SIGKILL',
+  });
+  context.after(() => void child.kill('SIGKILL'));
+  let [stdout, stderr] = ['', ''];
+  child.stdout.setEncoding('utf8').on('data', (text: string) => (stdout += text));
+  child.stderr.setEncoding('utf8').on('data', (text: string) => (stderr += text));
+  const ended = once(child, 'close').then(() => {
+    const said = `${words.join(' ')}\n${stdout}${stderr}`;
+    assert.equal(child.signalCode, null, `it did not end by itself: ${said}`);
+    assert.equal(child.exitCode, 0, said);
+    return stdout;
+  });
+  return { child, ended };
+};
