@@ -15,6 +15,7 @@ import { Cluster, type MemberOptions } from './agent/cluster.ts';
 import type { AgentChannel, ItemFiles } from './agent/channel.ts';
 import { LineCutter } from './agent/messages.ts';
 import { FlockstepError, messageOf } from './errors.ts';
+import { NO_DEBUGGER } from './protocol/no-debugger.ts';
 
 /** As the options of `flockstep agent`; times in milliseconds. */
 export interface JoinOptions extends MemberOptions {
@@ -97,7 +98,7 @@ class ProcessChannel implements AgentChannel {
   private words = '';
 
   constructor(words: readonly string[]) {
-    this.child = spawn(process.execPath, [MAIN, 'agent', ...words], {
+    this.child = spawn(process.execPath, [NO_DEBUGGER, MAIN, 'agent', ...words], {
       // A process group of its own: a terminal's INT is for this program, whose end is the agent's.
       detached: true,
       stdio: ['pipe', 'pipe', 'pipe'],

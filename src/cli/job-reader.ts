@@ -7,6 +7,7 @@ import { fileURLToPath } from 'node:url';
 import { lineSplitter } from '../fs/line-splitter.ts';
 import { printable } from '../observe/text.ts';
 import { isStatus, type Status } from '../protocol/generated/status.ts';
+import { NO_DEBUGGER } from '../protocol/no-debugger.ts';
 
 /** Kept of an output that is looked at: its end. */
 const CHARACTERS_MAX = 4 * 1024 * 1024;
@@ -15,7 +16,7 @@ const TAB = '    ';
 /** Its standard input stays open as long as this process lives, and tells it to end. */
 const begin = (words: readonly string[]): ChildProcess => {
   const main = fileURLToPath(new URL('./main.js', import.meta.url));
-  return spawn(process.execPath, [...process.execArgv, main, ...words], {
+  return spawn(process.execPath, [NO_DEBUGGER, ...process.execArgv, main, ...words], {
     stdio: ['pipe', 'pipe', 'pipe'],
   });
 };

@@ -15,6 +15,7 @@ import { FlockstepError, messageOf } from '../errors.ts';
 import { filesOf } from '../fs/values-load.ts';
 import { isReport, type Report } from '../protocol/generated/report.ts';
 import { isTold, type Told } from '../protocol/generated/told.ts';
+import { NO_DEBUGGER } from '../protocol/no-debugger.ts';
 import { printable } from '../observe/text.ts';
 import { STOPPED_EARLY } from '../runtime/options.ts';
 import type { ProgressMode } from '../observe/progress.ts';
@@ -151,7 +152,7 @@ class LocalMaster {
     this.rank = rank;
     this.#listeners = listeners;
     const main = fileURLToPath(new URL('./main.js', import.meta.url));
-    this.#child = spawn(process.execPath, [...process.execArgv, main, ...words], {
+    this.#child = spawn(process.execPath, [NO_DEBUGGER, ...process.execArgv, main, ...words], {
       // A process group of its own: the terminal's signals come through us alone.
       detached: true,
       stdio: [input[0] ?? 'ignore', 'pipe', 'pipe', ...input.slice(3)],

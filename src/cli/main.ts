@@ -1,6 +1,8 @@
 #!/usr/bin/env node
 /** The command `flockstep`: holds signals from its first moment on, and loads the rest. */
-import { holdStopSignals } from './signals.ts';
+import { holdStopSignals, ignoreDebugSignal } from './signals.ts';
+
+ignoreDebugSignal();
 
 /** Commands that end with 75 when they are asked to stop, from their first moment on. */
 if (/^(run|master|agent|qualify)$/.test(process.argv[2] ?? '')) holdStopSignals();

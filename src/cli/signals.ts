@@ -6,6 +6,8 @@
  * Slurm ends a job by CONT, TERM, and KILL after its KillWait (30 s unless configured). Commands may hear of
  * it from their master alone, so the second request comes by itself then.
  *
+ * USR1 is ignored. It is no request to stop, because Grid Engine sends it before it merely suspends a job.
+ *
  * Not guaranteed: anything after SIGKILL.
  */
 const SIGNALS = ['SIGTERM', 'SIGINT', 'SIGHUP'] as const;
@@ -16,6 +18,8 @@ const PARENT_POLL_MS = 1000;
 const TOGETHER_MS = 5_000;
 /** Commands that end in this time need not run again. */
 const HURRY_MS = 10_000;
+/** Node opens its debugger by way of another thread, which may run a little after the signal. */
+const LATE_DEBUGGER_MS = 250;
 
 export interface StopRequests {
   readonly drain: AbortSignal;
@@ -33,6 +37,22 @@ const listen = (onSignal: (signal: StopSignal) => void): (() => void) => {
   return () => {
     for (const { signal, handler } of handlers) process.off(signal, handler);
   };
+};
+
+/**
+ * Replaces Node's handler of USR1, which opens a debugger, and closes a debugger that the signal has
+ * opened while Node was starting. A debugger that the user has asked for by `--inspect` stays.
+ */
+export const ignoreDebugSignal = (): void => {
+  process.on('SIGUSR1', () => {});
+  const options = [...process.execArgv, process.env['NODE_OPTIONS'] ?? ''].join(' ');
+  if (!process.features.inspector || /--inspect(-brk|-wait)?(=|\s|$)/.test(options)) return;
+  const inspector = process.getBuiltinModule('node:inspector');
+  const close = (): void => {
+    if (inspector.url() !== undefined) inspector.close();
+  };
+  close();
+  setTimeout(close, LATE_DEBUGGER_MS).unref();
 };
 
 const held: StopSignal[] = [];

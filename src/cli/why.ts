@@ -11,6 +11,7 @@ import { printable, wrap } from '../observe/text.ts';
 import { sayCause, type AdvisedPlace } from '../observe/why.ts';
 import { isWhy, whyWhy, type Why } from '../protocol/generated/why.ts';
 import { causesOf, needsSomebody, type Cause } from '../protocol/why-rules.ts';
+import { NO_DEBUGGER } from '../protocol/no-debugger.ts';
 import { LineSplitter } from '../workers/messages.ts';
 import { namedPlace, placeOfJob } from './job-place.ts';
 import { printData, printJson } from './output.ts';
@@ -65,7 +66,7 @@ const lookElsewhere = (parsed: Parsed): Promise<Looked> =>
     const main = fileURLToPath(new URL('./main.js', import.meta.url));
     const place = [...placesOf(parsed), '--', ...parsed.operands];
     const words = ['why', `--parent=${process.pid}`, ...place];
-    const child = spawn(process.execPath, [...process.execArgv, main, ...words], {
+    const child = spawn(process.execPath, [NO_DEBUGGER, ...process.execArgv, main, ...words], {
       stdio: ['ignore', 'pipe', 'inherit'],
     });
     let what = '';

@@ -13,6 +13,7 @@ import type { Socket } from 'node:net';
 import { fileURLToPath } from 'node:url';
 import { FlockstepError, boundedText, isFlockstepError, messageOf } from '../errors.ts';
 import { helperEnvironment } from '../protocol/helper-environment.ts';
+import { NO_DEBUGGER } from '../protocol/no-debugger.ts';
 import { lineSplitter } from './line-splitter.ts';
 import {
   errorOf,
@@ -95,7 +96,7 @@ export class LockHelper {
 
   constructor(options: HelperOptions) {
     this.#options = options;
-    const child = spawn(process.execPath, [PROGRAM, options.root], {
+    const child = spawn(process.execPath, [NO_DEBUGGER, PROGRAM, options.root], {
       // A signal to the master's group, as from a terminal, is the master's to obey.
       detached: true,
       env: helperEnvironment(process.env).given,

@@ -14,7 +14,12 @@ const LIFELINE = 3;
 const CHUNK_BYTES = 16 * 1024;
 
 /** Whoever asks the master to stop may signal all its processes: it needs its locks to the end. */
-const SIGNALS_LEFT_TO_MASTER: readonly NodeJS.Signals[] = ['SIGHUP', 'SIGINT', 'SIGTERM'];
+const SIGNALS_LEFT_TO_MASTER: readonly NodeJS.Signals[] = [
+  'SIGHUP',
+  'SIGINT',
+  'SIGTERM',
+  'SIGUSR1',
+];
 
 /**
  * Descriptor 3 carries nothing; it ends this process, also out of a call that hangs, when the master is

@@ -5,6 +5,7 @@
 import { spawn, type ChildProcess } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { helperEnvironment } from '../protocol/helper-environment.ts';
+import { NO_DEBUGGER } from '../protocol/no-debugger.ts';
 
 const HOST_PROGRAM = fileURLToPath(new URL('./host.js', import.meta.url));
 
@@ -13,7 +14,7 @@ const HOST_PROGRAM = fileURLToPath(new URL('./host.js', import.meta.url));
  * launcher does to the master's group must not take away the process that cleans up behind it.
  */
 export const startHostProcess = (program = HOST_PROGRAM): ChildProcess =>
-  spawn(process.execPath, [program], {
+  spawn(process.execPath, [NO_DEBUGGER, program], {
     detached: true,
     env: helperEnvironment(process.env).given,
     stdio: ['ignore', 'ignore', 'pipe', 'pipe'],

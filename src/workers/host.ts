@@ -396,7 +396,7 @@ const main = (): void => {
   // A launcher signals every process of a job; whether the host ends is its master's decision.
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const)
     process.on(signal, () => host?.receiveSignal(signal));
-  process.on('SIGPIPE', () => {});
+  for (const signal of ['SIGPIPE', 'SIGUSR1'] as const) process.on(signal, () => {});
   const socket = new Socket({ fd: DESCRIPTOR, readable: true, writable: true });
   const splitter = new LineSplitter((line) => {
     if (host !== null) return host.receive(line);

@@ -24,7 +24,7 @@ const ARROWS: Readonly<Record<string, readonly string[]>> = {
   defaults: ['protocol', 'runtime'],
   agent: ['errors', 'assert', 'protocol', 'ports', 'runtime'],
   // A member in a process of its own, and clusters for tests.
-  join: ['errors', 'agent'],
+  join: ['errors', 'protocol', 'agent'],
   // What became of each item, for programs.
   results: ['errors', 'protocol', 'ports', 'fs', 'runtime'],
   // What `report` shows of a job, and the page that shows it.

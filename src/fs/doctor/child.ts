@@ -238,6 +238,7 @@ const main = async (text: string): Promise<void> => {
   process.stdin.on('end', () => (examiner.isStopped = true)).resume();
   for (const signal of ['SIGINT', 'SIGTERM'] as const)
     process.on(signal, () => (examiner.isStopped = true));
+  process.on('SIGUSR1', () => {});
   try {
     await examine(JSON.parse(text) as DoctorTask, examiner);
     say({ kind: 'end' });

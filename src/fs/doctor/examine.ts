@@ -9,6 +9,7 @@ import { spawn, type ChildProcess } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { FlockstepError, knownCode, messageOf } from '../../errors.ts';
 import type { Finding } from '../../protocol/findings.ts';
+import { NO_DEBUGGER } from '../../protocol/no-debugger.ts';
 import { removeTree } from '../durable.ts';
 import type { MountFacts } from '../mount.ts';
 import type { DoctorTask } from './child.ts';
@@ -145,7 +146,7 @@ export const examineDirectory = async (options: ExamineOptions): Promise<Examina
   const { directory, peer, timeoutMs } = options;
   const task: DoctorTask = { directory, peer, timeoutMs };
   const session = new Session();
-  const child = spawn(process.execPath, [DOCTOR_CHILD_FILE, JSON.stringify(task)], {
+  const child = spawn(process.execPath, [NO_DEBUGGER, DOCTOR_CHILD_FILE, JSON.stringify(task)], {
     stdio: ['pipe', 'pipe', 'inherit'],
     // A terminal's signals come here; the child is told by the end of its input.
     detached: true,

@@ -1,0 +1,18 @@
+/**
+ * Preloaded into every Node process of a test (`--import`): the process gets SIGUSR1 before the first line
+ * of its program, and appends to the file `early-signal.log` of the working directory what came of it.
+ */
+import { appendFileSync } from 'node:fs';
+import { url } from 'node:inspector';
+import { basename } from 'node:path';
+import { isMainThread } from 'node:worker_threads';
+
+const HANDLED_MS = 200;
+
+if (isMainThread) {
+  process.kill(process.pid, 'SIGUSR1');
+  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, HANDLED_MS);
+  const [, program = '', command] = process.argv;
+  const name = program.endsWith('cli/main.js') ? command : basename(program);
+  appendFileSync('early-signal.log', `${name} ${url() === undefined ? 'closed' : 'open'}\n`);
+}
