@@ -3,8 +3,8 @@
  * life from then on. What the master does in the view is its caller's.
  *
  * Guarantee: whatever happens, `enterView` resolves with a value (it never rejects), and nothing that it
- * opened stays open or goes on waiting. Residual: a master stopped by SIGKILL ends without an outcome; the others see its
- * register stand still.
+ * opened stays open or goes on waiting. Residual: a master stopped by SIGKILL ends without an outcome;
+ * the others see its register stand still.
  */
 import { FlockstepError, boundedText, isFlockstepError, type ErrorCode } from '../errors.ts';
 import type { ClientIdentity } from '../ports/identity.ts';
@@ -63,12 +63,7 @@ export const enterView = async <O extends ControlOptions, P extends ControlPorts
   const lifetime = new Lifetime();
   const clock = lifetime.clock(given.ports.clock);
   const { log } = given.ports;
-  const carrier = new CarrierControl({
-    clock,
-    option: options.carrier ?? 'auto',
-    readsQuickly: given.ports.readsQuickly ?? (() => true),
-    isCompared: (options.rank ?? 0) <= MASTERS_INLINE_MAX,
-  });
+  const carrier = carrierOf(given, clock);
   const failure = new FirstError();
   let own: OwnRegister | null = null;
   const heart = new AbortController();
@@ -129,6 +124,17 @@ export const enterView = async <O extends ControlOptions, P extends ControlPorts
     ports.close?.();
   }
 };
+
+const carrierOf = (
+  { options, ports }: Entry<ControlOptions, ControlPorts>,
+  clock: ControlPorts['clock'],
+): CarrierControl =>
+  new CarrierControl({
+    clock,
+    option: options.carrier ?? 'auto',
+    readsQuickly: ports.readsQuickly ?? (() => true),
+    isCompared: (options.rank ?? 0) <= MASTERS_INLINE_MAX,
+  });
 
 const reachBoth =
   (told: ControlPorts['reach'], carrier: CarrierControl) =>

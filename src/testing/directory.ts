@@ -22,16 +22,20 @@ const cannot = (what: string): never => {
   throw new FlockstepError('E_USAGE', `members in a directory share this process: none is ${what}`);
 };
 
+const writeInputs = async (input: string, { inputs = {} }: ClusterOptions): Promise<void> => {
+  await mkdir(input, { recursive: true });
+  for (const [name, content] of Object.entries(inputs)) {
+    await mkdir(dirname(join(input, name)), { recursive: true });
+    await writeFile(join(input, name), content);
+  }
+};
+
 export const startInDirectory = async (
   options: ClusterOptions,
   directory: string,
 ): Promise<TestCluster> => {
   const input = join(directory, 'input');
-  await mkdir(input, { recursive: true });
-  for (const [name, content] of Object.entries(options.inputs ?? {})) {
-    await mkdir(dirname(join(input, name)), { recursive: true });
-    await writeFile(join(input, name), content);
-  }
+  await writeInputs(input, options);
   const clock = new RealClock();
   const startedMs = clock.now();
   const channels: { close(): void }[] = [];
