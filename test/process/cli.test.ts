@@ -357,9 +357,11 @@ test('masters whose starting process was killed drain and end by themselves', as
   await running.ended;
   const registers = join(ground.output, '.flockstep', 'registers');
   const areDraining = (): boolean =>
-    readdirSync(registers).every((name) =>
-      readFileSync(join(registers, name), 'utf8').includes('"lifecycle":"draining"'),
-    );
+    readdirSync(registers)
+      .filter((name) => name.endsWith('.json'))
+      .every((name) =>
+        readFileSync(join(registers, name), 'utf8').includes('"lifecycle":"draining"'),
+      );
   await waitUntil(areDraining, 'the masters to drain');
   ground.allow();
   await waitUntil(() => masters.every((pid) => !isRunning(pid)), 'the masters to end');

@@ -4,7 +4,7 @@
  * instead is far longer than the test waits.
  */
 import assert from 'node:assert/strict';
-import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import {
@@ -128,7 +128,7 @@ const ENDINGS: Readonly<Record<string, () => Promise<void>>> = {
   'a master loses its coordination directory': async () => {
     const outcome = master({ memberTtlMs: 3000 }, {}, WATCHED);
     await until(() => existsSync('started'));
-    rmSync('out/.flockstep', { recursive: true, force: true, maxRetries: 5 });
+    renameSync('out/.flockstep', 'removed');
     // The master notices the loss when it stores the result.
     rmSync('started');
     assert.notEqual((await outcome).exitCode, 0);
