@@ -11,6 +11,7 @@ import { openCoordinationForReading } from '../fs/open.ts';
 import { layout } from '../protocol/layout.ts';
 import { duration, jsonText, plural, printable } from '../observe/text.ts';
 import type { ShardState } from '../protocol/ledger.ts';
+import { LatestEndings } from '../runtime/endings.ts';
 import { readJob } from '../runtime/job.ts';
 import { readLedger } from '../runtime/ledger-reader.ts';
 import { readResults } from '../results.ts';
@@ -28,7 +29,8 @@ import { namedPlace, placeAmong } from './job-place.ts';
 import { printData, printWords } from './output.ts';
 import type { Parsed } from './parse.ts';
 
-type End = Extract<LogEntry, { kind: 'end' }>;
+type End = Extract<LogEntry, { kind: 'end' }> & { readonly leftoversKilled?: true };
+type Entry = Exclude<LogEntry, { kind: 'end' }> | End;
 type Head = Extract<LogEntry, { kind: 'execution' }>;
 
 const names = (path: string): string[] => {
@@ -92,6 +94,9 @@ const missing = (end: End, printed: Printed): string[] =>
     return [`--- ${stream} had ${bytes} bytes, ${why}\n`];
   });
 
+const leftovers = ({ leftoversKilled }: End): string[] =>
+  leftoversKilled === true ? ['--- the command left processes running, which were killed\n'] : [];
+
 const heading = ({ item, name, token, startedAt, host }: Head): string => {
   const when = new Date(startedAt).toISOString().replace('T', ' ').slice(0, 19);
   const where = host === undefined ? '' : ` on ${printable(host)}`;
@@ -104,7 +109,7 @@ interface Found {
   readonly damaged: number;
 }
 
-const printForPeople = async (entries: Iterable<LogEntry>): Promise<Found> => {
+const printForPeople = async (entries: Iterable<Entry>): Promise<Found> => {
   const items = new Set<string>();
   let damaged = 0;
   let isLineOpen = false;
@@ -121,9 +126,10 @@ const printForPeople = async (entries: Iterable<LogEntry>): Promise<Found> => {
       isLineOpen = entry.bytes.at(-1) !== 10;
       printed[entry.stream] += entry.bytes.length;
       await printData(entry.bytes);
-    } else if (entry.kind === 'end')
-      await printData(`${closeLine()}${missing(entry, printed).join('')}--- ${ending(entry)}\n`);
-    else
+    } else if (entry.kind === 'end') {
+      const remarks = [...missing(entry, printed), ...leftovers(entry)].join('');
+      await printData(`${closeLine()}${remarks}--- ${ending(entry)}\n`);
+    } else
       await printData(
         `${closeLine()}--- no end recorded: it still runs, or its master was killed\n`,
       );
@@ -132,7 +138,7 @@ const printForPeople = async (entries: Iterable<LogEntry>): Promise<Found> => {
 };
 
 /** Piece by piece: all output of an item together may be longer than a text can be. */
-const printAsJson = async (epoch: string, entries: Iterable<LogEntry>): Promise<Found> => {
+const printAsJson = async (epoch: string, entries: Iterable<Entry>): Promise<Found> => {
   const items = new Set<string>();
   let damaged = 0;
   let separator = '';
@@ -155,16 +161,34 @@ const printAsJson = async (epoch: string, entries: Iterable<LogEntry>): Promise<
   return { items, damaged };
 };
 
-/** Null where the ledger cannot be read: the logs may tell more than it does. */
-const statesOf = async (dir: string, epoch: string): Promise<readonly ShardState[] | null> => {
+/** Only the ledger notes killed leftovers, and only for the attempt that ended the item. */
+function* withLeftovers(entries: Iterable<LogEntry>, endings: LatestEndings): Iterable<Entry> {
+  let isKilled = false;
+  for (const entry of entries) {
+    if (entry.kind === 'execution') {
+      const latest = endings.latest.get(entry.item);
+      isKilled = latest?.token === entry.token && latest.result.leftoversKilled === true;
+    }
+    yield entry.kind === 'end' && isKilled ? { ...entry, leftoversKilled: true } : entry;
+  }
+}
+
+/** Fills `endings` too. Null where the ledger cannot be read: the logs may tell more than it does. */
+const statesOf = async (
+  dir: string,
+  epoch: string,
+  endings: LatestEndings,
+): Promise<readonly ShardState[] | null> => {
+  let states: readonly ShardState[] | null = null;
   try {
     const ports = ledgerPortsOf(openCoordinationForReading(dir), new RealClock());
     const { shards } = await readJob(ports, epoch);
-    return await readLedger({ epoch, shards }, ports);
+    states = await readLedger({ epoch, shards, applied: (each) => endings.apply(each) }, ports);
+    endings.read(ports.directory, { epoch, shards });
   } catch (error) {
-    if (isFlockstepError(error)) return null;
-    throw error;
+    if (!isFlockstepError(error)) throw error;
   }
+  return states;
 };
 
 interface Job {
@@ -268,11 +292,12 @@ export const logs = async (parsed: Parsed): Promise<number> => {
     );
   const directory = place.dir;
   const epoch = epochOf(directory, values.epoch);
-  const states = await statesOf(directory, epoch);
+  const endings = new LatestEndings();
+  const states = await statesOf(directory, epoch, endings);
   const job = { directory, epoch, states, output: place.output };
   const asked = query === undefined ? askedFailures(job) : await askedItem(job, query);
-  const print =
-    values.json === true ? printAsJson(epoch, asked.entries) : printForPeople(asked.entries);
+  const entries = withLeftovers(asked.entries, endings);
+  const print = values.json === true ? printAsJson(epoch, entries) : printForPeople(entries);
   const { items, damaged } = await print;
   const remarks = [
     damaged > 0 ? `${plural(damaged, 'damaged line')} skipped` : '',

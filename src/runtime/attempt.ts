@@ -121,6 +121,7 @@ export const attemptOf = (
     worker: result.worker,
     attempts: lease.attempts,
     ...(result.timedOut ? { timedOut: true } : {}),
+    ...(result.leftoversKilled === true ? { leftoversKilled: true } : {}),
     ...(result.startedAt === undefined ? {} : { startedAt: result.startedAt }),
     ...(about.finding === null ? {} : { finding: about.finding }),
     ...(host === '' ? {} : { host }),

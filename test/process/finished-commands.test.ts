@@ -5,10 +5,12 @@ import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { readResults, type ItemResult } from '../../src/results.ts';
 import { flockstep, makeGround, waitUntil, type Running } from './cli-helpers.ts';
+import { recordsIn } from './job-files.ts';
 import { processesWith } from './workers-helpers.ts';
 
 interface Job {
   readonly path: string;
+  readonly output: string;
   run(flags: readonly string[], script: string): Running;
   ask(...words: string[]): Promise<string>;
   results(): Promise<ItemResult[]>;
@@ -20,6 +22,7 @@ const makeJob = (t: TestContext): Job => {
   const run = ['run', '--input', input, '--output', output, '--max-attempts', '1'];
   return {
     path,
+    output,
     run: (flags, script) =>
       flockstep(t, [...run, ...flags, '--', 'bash', '-c', script], {
         cwd: path,
@@ -83,6 +86,30 @@ test('a real-time signal fails the item, and stands in its reason and in the job
   assert.deepEqual([result?.status, result?.reason], ['failed', 'ended by signal SIG35']);
   const [, line = ''] = readFileSync(join(job.path, 'joblog'), 'utf8').split('\n');
   assert.equal(line.split('\t')[7], '35');
+});
+
+test('a command that leaves a daemon is done, and the run, its result and logs say so', async (t) => {
+  const daemon = 'sleep 600 >/dev/null 2>&1 &';
+  const killed = /left processes running, which were killed/;
+  // Without output there is no result file, and only the ledger holds the attempt.
+  for (const rest of ['echo answer', 'true']) {
+    const job = makeJob(t);
+    const ended = await job.run([], `${daemon} ${rest}`).ended;
+    assert.equal(ended.status, 0, ended.stderr);
+    assert.match(ended.stderr, /warning: 0\.txt: the command left processes running/);
+    assert.deepEqual(processesWith(`JOB_MARK=${job.path}`), []);
+    const stored = recordsIn(job.output, 'results').map((result) => result.leftoversKilled);
+    assert.deepEqual(stored, rest === 'true' ? [] : [true]);
+    assert.match(await job.ask('logs', '0.txt'), killed);
+    assert.match(await job.ask('logs', '0.txt', '--json'), /"leftoversKilled":true/);
+  }
+});
+
+test('output through a process substitution is whole, without a warning', async (t) => {
+  const job = makeJob(t);
+  const ended = await job.run(['--print'], 'exec > >(sleep 0.4; cat); echo answer').ended;
+  assert.deepEqual([ended.status, ended.stdout], [0, 'answer\n']);
+  assert.doesNotMatch(ended.stderr + (await job.ask('logs', '0.txt')), /killed/);
 });
 
 const LONG_OUTPUT = 'seq 100000; echo VERDICT; seq 100000 >&2; echo CAUSE >&2';

@@ -1,6 +1,7 @@
 /** How the worker host reports the end of a command, for both ways of starting it. */
 import assert from 'node:assert/strict';
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { execFileSync } from 'node:child_process';
+import { createReadStream, existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -160,4 +161,18 @@ test('commands beyond the number of spawn threads start and end while others run
   assert.match((await bench.run(['/no/program'], { token: 101 })).startError ?? '', /ENOENT/);
   writeFileSync(go, '');
   for (const { token, exitStatus } of await Promise.all(runs)) assert.equal(exitStatus, token);
+});
+
+test('the time in which a slow file system holds leftovers back is not counted', async (t) => {
+  const bench = await startPool(t, { leftoverWaitMs: 1000, outputBytesMax: 1000 });
+  const slow = join(bench.directory, 'stdout');
+  execFileSync('mkfifo', [slow]);
+  const bytes = 80_000_000;
+  const spool = { directory: bench.directory, bytesMax: 2 ** 40 };
+  const running = bench.run(shell(`head -c ${bytes} /dev/zero &`), { spool });
+  await sleep(1500);
+  const writers = processesWith(`-c\0${bytes}\0`);
+  createReadStream(slow).resume();
+  await running;
+  assert.equal(writers.length, 1, 'the writer was still waiting');
 });
