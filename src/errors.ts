@@ -92,7 +92,7 @@ export const ERRORS = {
   },
   E_NO_SPACE: {
     exitCode: 75,
-    cause: 'The file system is full or over quota. This master stopped; no item is lost.',
+    cause: 'A file system is full or over quota, or a file is at its size limit. No item is lost.',
     remedy: 'Free space or inodes, then run the same command again: it resumes.',
   },
   E_LOCK: {

@@ -21,7 +21,7 @@ import { PROBE_TIMEOUT_MS_DEFAULT } from '../protocol/limits.ts';
 import { runMaster } from '../runtime/master.ts';
 import { placementOf } from './launcher.ts';
 import { Notes } from './notes.ts';
-import { errorLine, printWords } from './output.ts';
+import { errorLine, printJson, printWords } from './output.ts';
 import type { Parsed } from './parse.ts';
 import { settingsOf, type Settings } from './settings.ts';
 import { guardEventLoop, silenceMsOf } from './guard.ts';
@@ -44,6 +44,7 @@ const version = (): string => {
 class Output {
   private readonly stream = process.stdout;
   onDrain = (): void => {};
+  onFailure = (): void => {};
 
   constructor() {
     this.stream.on('drain', () => this.onDrain());
@@ -55,7 +56,7 @@ class Output {
 
   send(message: AgentMessage): void {
     if (INFORMS.has(message.type) && this.stream.writableLength > EVENT_BACKLOG_BYTES_MAX) return;
-    this.stream.write(`${jsonText(message)}\n`);
+    printJson(message).catch(() => this.onFailure());
   }
 
   flushed(): Promise<void> {
@@ -78,6 +79,7 @@ const readLines = (agent: Agent, output: Output, gone: () => void): void => {
   });
   for (const event of ['end', 'error', 'close'] as const) stdin.once(event, gone);
   process.stdout.on('error', gone);
+  output.onFailure = gone;
 };
 
 const openAndRun =

@@ -12,7 +12,7 @@ import { helpFor, overview } from './help.ts';
 import { inspectFiles } from './inspect.ts';
 import { leases } from './leases.ts';
 import { logs } from './logs.ts';
-import { printData, reportFailure, tolerateClosedPipes } from './output.ts';
+import { finishOutput, printData, reportFailure, tolerateClosedPipes } from './output.ts';
 import { parse, type Parsed } from './parse.ts';
 import { qualify } from './qualify.ts';
 import { report } from './report.ts';
@@ -92,4 +92,4 @@ export const answer = async (
   version: () => Promise<string>,
 ): Promise<never> =>
   // Handles that are still open (a watcher, a timer) must not keep a finished command alive.
-  exitWith(await codeOf(words, version));
+  exitWith(await finishOutput(await codeOf(words, version)));

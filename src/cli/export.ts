@@ -4,7 +4,7 @@
  * Guarantee: run again, it writes what is missing or newer and removes what an older result had left; a
  * directory that holds anything else is refused. A note in it says what was written, item by item.
  */
-import { appendFileSync, readdirSync, readFileSync, realpathSync, writeFileSync } from 'node:fs';
+import { readdirSync, readFileSync, realpathSync } from 'node:fs';
 import { join, resolve, sep } from 'node:path';
 import { FlockstepError, errnoOf, storeError } from '../errors.ts';
 import { openCoordinationForReading } from '../fs/open.ts';
@@ -15,12 +15,14 @@ import { outputLayout } from '../protocol/output-layout.ts';
 import type { Result } from '../protocol/result.ts';
 import { latestView } from '../runtime/gc.ts';
 import type { ItemResult } from '../results.ts';
-import { extractLog } from '../workers/log.ts';
+import { extractLog, type LogEntry } from '../workers/log.ts';
 import { ExportNames } from './export-names.ts';
 import { printWords } from './output.ts';
 import type { ResultRecords } from './results-records.ts';
 
 const NOTE = '.flockstep-export';
+/** Each file is synced, and a file system serves many syncs together. */
+const RESULTS_AT_ONCE = 16;
 
 interface Written {
   readonly item: string;
@@ -88,23 +90,60 @@ export interface ExportGround {
   readonly all: readonly ItemResult[];
 }
 
+/** After a failure nothing more is begun, and the calls under way end before it is thrown. */
+const forEachAtOnce = async <T>(
+  values: IterableIterator<T>,
+  work: (value: T) => Promise<void>,
+): Promise<void> => {
+  const failures: unknown[] = [];
+  const lane = async (): Promise<void> => {
+    try {
+      for (const value of values) if (failures.length === 0) await work(value);
+    } catch (error) {
+      failures.push(error);
+    }
+  };
+  await Promise.all(Array.from({ length: RESULTS_AT_ONCE }, lane));
+  if (failures.length > 0) throw failures[0];
+};
+
+const logEntriesOf = async (
+  dir: string,
+  items: ReadonlyMap<string, unknown>,
+): Promise<Iterable<LogEntry>> => {
+  const directory = openCoordinationForReading(dir);
+  const view = await latestView({ directory, clock: new RealClock() });
+  return view === null ? [] : extractLog(dir, view.epoch, ({ item }) => items.has(item));
+};
+
+/** Standard error of the last execution of each item; `entries` are sorted by item. */
+function* lastErrors(entries: Iterable<LogEntry>): Generator<readonly [string, Buffer]> {
+  let item: string | null = null;
+  let chunks: Buffer[] = [];
+  for (const entry of entries)
+    if (entry.kind === 'execution') {
+      if (item !== null && item !== entry.item) yield [item, Buffer.concat(chunks)];
+      item = entry.item;
+      chunks = [];
+    } else if (entry.kind === 'output' && entry.stream === 'stderr') chunks.push(entry.bytes);
+  if (item !== null) yield [item, Buffer.concat(chunks)];
+}
+
 /** Standard error of commands that succeeded without output stands in the logs alone. */
 const writeErrorsFromLogs = async (
-  dir: string,
+  dir: string | null,
   tree: ExportTree,
   paths: ReadonlyMap<string, string>,
 ): Promise<void> => {
-  const directory = openCoordinationForReading(dir);
-  const view = await latestView({ directory, clock: new RealClock() });
-  if (view === null || paths.size === 0) return;
-  let path: string | undefined;
-  for (const entry of extractLog(dir, view.epoch, ({ item }) => paths.has(item)))
-    if (entry.kind === 'execution') {
-      // Of several executions the last one counts.
-      path = paths.get(entry.item);
-      if (path !== undefined) tree.put(path, { bytes: Buffer.alloc(0) });
-    } else if (entry.kind === 'output' && entry.stream === 'stderr' && path !== undefined)
-      appendFileSync(join(tree.root, path), entry.bytes);
+  if (paths.size === 0) return;
+  const unwritten = new Map(paths);
+  const entries = dir === null ? [] : await logEntriesOf(dir, paths);
+  await forEachAtOnce(lastErrors(entries), async ([item, bytes]) => {
+    const path = paths.get(item);
+    unwritten.delete(item);
+    if (path !== undefined) await tree.put(path, { bytes });
+  });
+  await forEachAtOnce(unwritten.values(), (path) => tree.put(path, { bytes: Buffer.alloc(0) }));
 };
 
 export const exportResults = async (
@@ -117,23 +156,25 @@ export const exportResults = async (
   const tree = new ExportTree(root);
   if (`${realpathSync(root)}${sep}`.startsWith(`${realpathSync(output)}${sep}.flockstep`))
     throw new FlockstepError('E_USAGE', `--export: ${root} belongs to the job itself`);
+  // Without a note the directory would be refused when this is run again after a failure.
+  if (written.size === 0) await tree.put(NOTE, { bytes: Buffer.alloc(0) });
   const names = new ExportNames(all);
   const silent = new Map<string, string>();
   const fresh: Written[] = [];
   let cut = 0;
   let missing = 0;
-  for (const result of chosen) {
+  await forEachAtOnce(chosen.values(), async (result) => {
     const { item, path } = result;
     const before = written.get(item);
     const folder = names.folderOf(item);
     const of = attemptOf(result);
     const isCurrent = before?.of === of && before.paths[0] === `${folder}/stdout`;
-    if (isCurrent && before.paths.every((each) => tree.has(each))) continue;
+    if (isCurrent && before.paths.every((each) => tree.has(each))) return;
     const record = records.of(result);
     // It is being replaced, or somebody has removed it.
     if (record === null && path !== null) {
       missing += 1;
-      continue;
+      return;
     }
     const contents = new Map<string, Content>();
     const nothing = { bytes: Buffer.alloc(0) };
@@ -149,15 +190,20 @@ export const exportResults = async (
       ? []
       : [record.stdout, record.stderr])
       if (truncated && file?.bytes !== bytes) cut += 1;
-    for (const [place, content] of contents) tree.put(place, content);
-    for (const old of before?.paths ?? []) if (!contents.has(old)) tree.remove(old);
     if (record === null && (result.stderrBytes ?? 0) > 0) silent.set(item, `${folder}/stderr`);
+    for (const [place, content] of contents)
+      if (place !== silent.get(item)) await tree.put(place, content);
     fresh.push({ item, of, paths: [...contents.keys()] });
+  });
+  await writeErrorsFromLogs(dir, tree, silent);
+  // Only now, because removing a file removes empty directories, which a write under way may need.
+  const current = new Set(fresh.flatMap(({ paths }) => paths));
+  for (const each of fresh) {
+    for (const old of written.get(each.item)?.paths ?? []) if (!current.has(old)) tree.remove(old);
+    written.set(each.item, each);
   }
-  if (dir !== null) await writeErrorsFromLogs(dir, tree, silent);
-  for (const each of fresh) written.set(each.item, each);
   const lines = [...written.values()].map((each) => `${JSON.stringify(each)}\n`);
-  writeFileSync(join(root, NOTE), lines.join(''));
+  await tree.put(NOTE, { bytes: Buffer.from(lines.join('')) });
   const more = cut === 0 ? '' : `; ${plural(cut, 'output')} had been cut (--max-output keeps more)`;
   const known = chosen.length - fresh.length - missing;
   const lost = missing === 0 ? '' : `; ${plural(missing, 'result')} could not be read, try again`;

@@ -1,8 +1,21 @@
-/** `--joblog`: a line for each item that has ended, in the columns of GNU parallel. */
-import { closeSync, fstatSync, openSync, writeSync } from 'node:fs';
+/**
+ * `--joblog`: a line for each item that has ended, in the columns of GNU parallel.
+ *
+ * Guarantee: the masters of a job write to a regular file one at a time (joblog-lock.ts), and only whole
+ * lines. After a failure nothing more is written.
+ */
+import { closeSync, fstatSync, openSync } from 'node:fs';
 import { constants } from 'node:os';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { invariant } from '../assert.ts';
 import { storeError, type FlockstepError } from '../errors.ts';
+import { closeQuietly } from '../fs/read.ts';
+import { appendLines, isClosedPipe, writeAll } from '../fs/user-files.ts';
+import type { JoblogLock } from './joblog-lock.ts';
 import type { EndedCommand } from './telling.ts';
+
+/** Between two appends, so that quick items share one sync. */
+const PAUSE_MS_MIN = 20;
 
 const TITLES = [
   ...['Seq', 'Host', 'Starttime', 'JobRuntime', 'Send', 'Receive', 'Exitval', 'Signal', 'Command'],
@@ -34,37 +47,75 @@ export const joblogLine = (ended: EndedCommand): string => {
 
 export class Joblog {
   private readonly path: string;
-  private readonly descriptor: number;
+  private readonly onFailure: (failure: FlockstepError) => void;
+  /** Of a pipe or a device, which stays open. A regular file is opened for each append. */
+  private readonly descriptor: number | null = null;
+  private lock: JoblogLock | null = null;
+  /** Lines that wait for the next append. */
+  private pending = '';
+  private writing: Promise<void> | null = null;
   private isBroken = false;
 
-  /** Appends; throws E_STORE at once when that cannot be. */
-  constructor(path: string) {
+  /** Throws E_STORE at once if the file cannot be opened for appending. */
+  constructor(path: string, onFailure: (failure: FlockstepError) => void) {
     this.path = path;
+    this.onFailure = onFailure;
     try {
-      this.descriptor = openSync(path, 'a');
+      const descriptor = openSync(path, 'a');
+      if (fstatSync(descriptor).isFile()) closeSync(descriptor);
+      else this.descriptor = descriptor;
     } catch (error) {
       throw storeError('open', path, error);
     }
-    if (fstatSync(this.descriptor).size === 0) this.write(TITLES);
   }
 
-  /** A line that can't be written is no reason to end the run: said once, by the result. */
-  add(ended: EndedCommand): FlockstepError | null {
-    if (this.isBroken) return null;
+  /** Writes the header if the file is empty. Must be called before `add`. */
+  begin(lock: JoblogLock): void {
+    this.lock = lock;
+    if (this.descriptor !== null) this.pending = `${TITLES}\n`;
+    this.writing = this.writePending(lock);
+  }
+
+  add(ended: EndedCommand): void {
+    invariant(this.lock !== null, 'a master begins before it ends an item');
+    if (this.isBroken) return;
+    this.pending += `${joblogLine(ended)}\n`;
+    this.writing ??= this.writePending(this.lock);
+  }
+
+  /** Resolves when every line is written, or `onFailure` was called. */
+  async close(): Promise<void> {
+    await this.writing;
+    this.lock?.close();
+    if (this.descriptor !== null) closeQuietly(this.descriptor);
+  }
+
+  private async writePending(lock: JoblogLock): Promise<void> {
     try {
-      this.write(joblogLine(ended));
-      return null;
+      do {
+        if (this.descriptor === null) await this.appendInTurn(lock);
+        else await writeAll(this.descriptor, Buffer.from(this.takePending()));
+      } while (this.pending !== '');
     } catch (error) {
       this.isBroken = true;
-      return storeError('write to', this.path, error);
+      if (!isClosedPipe(error)) this.onFailure(storeError('write to', this.path, error));
     }
+    this.writing = null;
   }
 
-  close(): void {
-    closeSync(this.descriptor);
+  private async appendInTurn(lock: JoblogLock): Promise<void> {
+    let heldSinceMs = 0;
+    await lock.hold(() => {
+      heldSinceMs = performance.now();
+      return appendLines(this.path, `${TITLES}\n`, this.takePending());
+    });
+    // Leaves the lock free at least half of the time, so that other masters get their turn.
+    await sleep(Math.max(PAUSE_MS_MIN, performance.now() - heldSinceMs));
   }
 
-  private write(line: string): void {
-    writeSync(this.descriptor, `${line}\n`);
+  private takePending(): string {
+    const lines = this.pending;
+    this.pending = '';
+    return lines;
   }
 }

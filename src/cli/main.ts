@@ -14,7 +14,4 @@ const version = async (): Promise<string> => {
   return `flockstep ${manifest.version}\n`;
 };
 
-const words = process.argv.slice(2);
-if (words.length === 1 && /^(--version|-V)$/.test(words[0] ?? ''))
-  process.stdout.write(await version());
-else await (await import('./answer.ts')).answer(words, version);
+await (await import('./answer.ts')).answer(process.argv.slice(2), version);

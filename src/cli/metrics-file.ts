@@ -1,19 +1,19 @@
 /**
  * `--metrics`: the figures of a job in a file, of one master or of all that `run` has started here.
  *
- * Guarantee: whoever reads the file finds it whole. A file that cannot be written is told once, and ends
- * nothing. Not guaranteed: that it is removed; it says how the job ended.
+ * Guarantee: whoever reads the file finds it whole. A file that cannot be written is told once, and the
+ * job goes on. Not guaranteed: that it is removed; it says how the job ended.
  */
-import { rename, unlink, writeFile } from 'node:fs/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { storeError, type FlockstepError } from '../errors.ts';
+import { FlockstepError, storeError } from '../errors.ts';
+import { replaceFile } from '../fs/user-files.ts';
 import { metricsText, type Figures } from '../observe/metrics.ts';
 import type { Settings } from './settings.ts';
 
 const WRITE_MS_MIN = 4_000;
 const RECENT_MS = 60_000;
 /** The last write, where the file system is slow. */
-const LAST_MS = 2_000;
+const LAST_MS = 30_000;
 
 const NOTHING: Figures = {
   ...{ rank: 0, masters: 0, pending: 0, running: 0, done: 0, failed: 0 },
@@ -67,7 +67,11 @@ export class MetricsFile {
     if (this.known.size < this.awaited) return;
     if (this.writing !== null || now - this.writtenAtMs < WRITE_MS_MIN) return;
     this.writtenAtMs = now;
-    this.write(null);
+    this.writing = this.write(null).then((failure) => {
+      if (failure !== null && !this.hasFailed) this.onFailure(failure);
+      this.hasFailed = failure !== null;
+      this.writing = null;
+    });
   }
 
   /** This master works no more: it may have been killed, and say nothing. */
@@ -77,16 +81,18 @@ export class MetricsFile {
     else this.known.set(master, { ...figures, busy: 0, workers: 0 });
   }
 
-  async end(exitStatus: number): Promise<void> {
-    const ended = async (): Promise<void> => {
+  /** Writes the file for the last time; resolves to the failure of that write, if any. */
+  end(exitStatus: number): Promise<FlockstepError | null> {
+    const ended = async (): Promise<FlockstepError | null> => {
       await this.writing;
-      this.write(exitStatus);
-      await this.writing;
+      return this.write(exitStatus);
     };
-    await Promise.race([ended(), sleep(LAST_MS)]);
+    const words = `write the metrics to ${this.path}: no answer within ${LAST_MS / 1000} s`;
+    const late = sleep(LAST_MS, new FlockstepError('E_STORE', words), { ref: false });
+    return Promise.race([ended(), late]);
   }
 
-  private write(exitStatus: number | null): void {
+  private write(exitStatus: number | null): Promise<FlockstepError | null> {
     const figures = together([...this.known.values()]);
     const { provedAt } = figures;
     const text = metricsText({
@@ -97,9 +103,10 @@ export class MetricsFile {
       proofAgeSeconds: provedAt === 0 ? null : Math.max(0, Date.now() - provedAt) / 1000,
       exitStatus,
     });
-    this.writing = this.put(text).then(() => {
-      this.writing = null;
-    });
+    return replaceFile(this.path, Buffer.from(text)).then(
+      () => null,
+      (error: unknown) => storeError('write the metrics to', this.path, error),
+    );
   }
 
   private rate({ done, failed }: Figures): number | null {
@@ -108,19 +115,5 @@ export class MetricsFile {
     const first = this.samples[0] ?? now;
     const seconds = (now.atMs - first.atMs) / 1000;
     return seconds === 0 ? null : Math.max(0, now.ended - first.ended) / seconds;
-  }
-
-  private async put(text: string): Promise<void> {
-    // The collector reads *.prom alone.
-    const beside = `${this.path}.${process.pid}`;
-    try {
-      await writeFile(beside, text);
-      await rename(beside, this.path);
-      this.hasFailed = false;
-    } catch (error) {
-      await unlink(beside).catch(() => undefined);
-      if (!this.hasFailed) this.onFailure(storeError('write the metrics to', this.path, error));
-      this.hasFailed = true;
-    }
   }
 }

@@ -1,11 +1,11 @@
 /** `--metrics` and `--notify` of one process: what its masters tell, and how the job ends. */
 import type { Report } from '../observe/report.ts';
-import { printable } from '../observe/text.ts';
 import type { Told } from '../protocol/generated/told.ts';
 import type { FlagValues } from './flags.ts';
 import { MetricsFile, together } from './metrics-file.ts';
 import type { Figures } from '../observe/metrics.ts';
 import { endEvent, Notifier } from './notify.ts';
+import { failureWarning, noteWriteFailure } from './output.ts';
 import type { Settings } from './settings.ts';
 
 /** Whether masters have to tell their figures. */
@@ -23,9 +23,9 @@ export class Onlookers {
     this.metrics =
       metrics === undefined
         ? null
-        : new MetricsFile(metrics, settings, ({ message }) =>
-            say(`flockstep: warning: ${printable(message)}; the job goes on\n`),
-          );
+        : new MetricsFile(metrics, settings, (failure) => {
+            if (!settings.quiet) say(failureWarning(failure));
+          });
     this.notifier = notify === undefined ? null : new Notifier(notify, settings, say);
   }
 
@@ -48,6 +48,12 @@ export class Onlookers {
     this.metrics?.hasEnded(master);
   }
 
+  /** An earlier failure does not count if this write succeeds: each one replaces the whole file. */
+  async endMetrics(exitCode: number): Promise<void> {
+    const failure = (await this.metrics?.end(exitCode)) ?? null;
+    if (failure !== null) noteWriteFailure(failure);
+  }
+
   /** `words`: what people are told of the end; null: somebody else tells them. */
   async end(report: Report, words: string | null): Promise<void> {
     if (words !== null)
@@ -57,6 +63,6 @@ export class Onlookers {
         counts: { done: report.published, failed: report.failed, left: report.remaining },
         exitStatus: report.exitCode,
       });
-    await Promise.all([this.metrics?.end(report.exitCode), this.notifier?.settled()]);
+    await this.notifier?.settled();
   }
 }

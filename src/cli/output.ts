@@ -1,17 +1,103 @@
-/** The two streams of a command: data on standard output, words for people on standard error. */
-import { isFlockstepError, messageOf, ERRORS, type FlockstepError } from '../errors.ts';
+/**
+ * The two streams of a command: data on standard output, words for people on standard error.
+ *
+ * Guarantee: a command whose data was not written completely, here or to a file (`noteWriteFailure`), ends
+ * with one line for each cause and a non-zero status (`finishOutput`). A closed pipe is no failure, and
+ * neither is a remark that could not be written.
+ */
+import { closeSync, fstatSync } from 'node:fs';
+import { Socket } from 'node:net';
+import { isFlockstepError, messageOf, storeError, ERRORS, type FlockstepError } from '../errors.ts';
+import { writeAllAt } from '../fs/durable.ts';
+import { isClosedPipe, syncData, writeAll } from '../fs/user-files.ts';
 import { jsonText, printable, wrap } from '../observe/text.ts';
+import { mostSevere } from './table.ts';
 
-/** Resolves when the text has been handed to the system; a reader that went away is no error. */
-const write = (stream: NodeJS.WriteStream, text: string | Uint8Array): Promise<void> =>
-  new Promise((resolve) => {
-    stream.write(text, () => resolve());
-  });
+const writeFailures = new Set<FlockstepError>();
 
-export const printData = (text: string | Uint8Array): Promise<void> => write(process.stdout, text);
+/** Makes the command end with this failure, for a caller that has work to finish first. */
+export const noteWriteFailure = (failure: FlockstepError): void => void writeFailures.add(failure);
+
+/** Standard output or standard error. Nothing is written after a failure, so that the data has no hole. */
+export class DataStream {
+  private readonly stream: 'stdout' | 'stderr';
+  private readonly descriptor: number;
+  private readonly name: string;
+  private failure: FlockstepError | null = null;
+  private isUsed = false;
+
+  constructor(stream: 'stdout' | 'stderr') {
+    this.stream = stream;
+    this.descriptor = stream === 'stdout' ? 1 : 2;
+    this.name = stream === 'stdout' ? 'standard output' : 'standard error';
+  }
+
+  /** Resolves when the system has all of it. Rejects with a failure that is noted already. */
+  write(data: string | Uint8Array): Promise<void> {
+    this.isUsed = true;
+    return this.checked(() => {
+      const stream = process[this.stream];
+      if (stream instanceof Socket)
+        return new Promise((resolve, reject) => {
+          stream.write(data, (error) => (error ? reject(error) : resolve()));
+        });
+      // Node's stream for files ignores a short write.
+      writeAllAt(this.descriptor, typeof data === 'string' ? Buffer.from(data) : data, null);
+      return Promise.resolve();
+    });
+  }
+
+  /** As `write`, but a terminal that Ctrl-S has stopped does not block the event loop. */
+  writeInBackground(bytes: Uint8Array): Promise<void> {
+    if (!process[this.stream].isTTY) return this.write(bytes);
+    return this.checked(() => writeAll(this.descriptor, bytes));
+  }
+
+  /** A file system may report a failed write only now. */
+  sync(): Promise<void> {
+    return this.checked(async () => {
+      if (this.isWrittenFile()) await syncData(this.descriptor);
+    });
+  }
+
+  close(): Promise<void> {
+    return this.checked(async () => {
+      await this.sync();
+      if (this.isWrittenFile()) closeSync(this.descriptor);
+    });
+  }
+
+  private isWrittenFile(): boolean {
+    return this.isUsed && fstatSync(this.descriptor).isFile();
+  }
+
+  private async checked(operation: () => Promise<void>): Promise<void> {
+    if (this.failure !== null) throw this.failure;
+    try {
+      await operation();
+    } catch (error) {
+      if (isClosedPipe(error)) return;
+      this.failure ??= storeError('write to', this.name, error);
+      noteWriteFailure(this.failure);
+      throw this.failure;
+    }
+  }
+}
+
+export const DATA = { stdout: new DataStream('stdout'), stderr: new DataStream('stderr') } as const;
+
+/** Rejects if standard output cannot be written, which ends the command. */
+export const printData = (text: string | Uint8Array): Promise<void> => DATA.stdout.write(text);
 /** One object as one line. */
 export const printJson = (value: object): Promise<void> => printData(`${jsonText(value)}\n`);
-export const printWords = (text: string | Uint8Array): Promise<void> => write(process.stderr, text);
+/** For a command that goes on if standard output cannot be written; it fails at its end. */
+export const printJsonAndGoOn = (value: object): Promise<void> =>
+  printJson(value).catch(noteWriteFailure);
+
+export const printWords = (text: string | Uint8Array): Promise<void> =>
+  new Promise((resolve) => {
+    process.stderr.write(text, () => resolve());
+  });
 
 /** A closed pipe must not end a master that has work to finish. */
 export const tolerateClosedPipes = (): void => {
@@ -31,14 +117,39 @@ export const errorText = (
   columns: number | undefined = process.stderr.isTTY ? process.stderr.columns : undefined,
 ): string => `${wrap(errorLine(error), (columns ?? Infinity) - 1).join('\n')}\n`;
 
-/** Prints any failure as one line and says the exit status that belongs to it. */
+/** Tells of a write failure early, while a job goes on that may take days. */
+export const failureWarning = ({ message }: FlockstepError): string =>
+  `flockstep: warning: ${printable(message)}; the job goes on\n`;
+
+/** Prints any failure as one line, unless `finishOutput` will, and says its exit status. */
 export const reportFailure = async (error: unknown): Promise<number> => {
   if (isFlockstepError(error)) {
-    await printWords(errorText(error));
+    if (!writeFailures.has(error)) await printWords(errorText(error));
     return error.exitCode;
   }
   const stack = error instanceof Error && error.stack !== undefined ? `\n${error.stack}` : '';
   const { exitCode } = ERRORS.E_INVARIANT;
   await printWords(`flockstep: unexpected: ${messageOf(error)} [E_INVARIANT]${stack}\n`);
   return exitCode;
+};
+
+interface Ending {
+  readonly exitCode: number;
+  readonly error: { readonly code: string; readonly message: string } | null;
+}
+
+/** A report with the exit status that the write failures so far give to the command. */
+export const withWriteFailures = <T extends Ending>(report: T): T => {
+  let worst = report;
+  for (const { exitCode, code, message } of writeFailures)
+    if (mostSevere([worst.exitCode, exitCode]) !== worst.exitCode)
+      worst = { ...worst, exitCode, error: { code, message } };
+  return worst;
+};
+
+/** The last step of every command: closes standard output, prints the write failures, gives the status. */
+export const finishOutput = async (exitCode: number): Promise<number> => {
+  await DATA.stdout.close().catch(noteWriteFailure);
+  for (const failure of writeFailures) await printWords(errorText(failure));
+  return withWriteFailures({ exitCode, error: null }).exitCode;
 };

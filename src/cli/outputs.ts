@@ -3,25 +3,34 @@
  * notes each in the job log.
  *
  * Guarantee: a slow reader holds up nothing but this, and costs no memory: what waits beyond WAITING_BYTES_MAX
- * stands in files. Long outputs are read piece by piece.
+ * stands in files. Long outputs are read piece by piece. Output that cannot be written does not stop the job:
+ * the command fails at its end (output.ts), and the next run reports the gap (output-gaps.ts).
  */
-import { createReadStream, write, writeFileSync } from 'node:fs';
+import { createReadStream, writeFileSync } from 'node:fs';
 import { unlink } from 'node:fs/promises';
-import { setTimeout as sleep } from 'node:timers/promises';
-import { promisify } from 'node:util';
-import { FlockstepError, errnoOf } from '../errors.ts';
-import { plural, printable } from '../observe/text.ts';
+import { FlockstepError, storeError } from '../errors.ts';
+import { LockProcess } from '../fs/lock-process.ts';
+import { openCoordinationForReading } from '../fs/open.ts';
+import { plural, printable, shellWords } from '../observe/text.ts';
 import type { Told } from '../protocol/generated/told.ts';
 import type { FlagValues } from './flags.ts';
+import { JoblogLock } from './joblog-lock.ts';
 import { Joblog } from './joblog.ts';
 import { InOrder } from './order.ts';
-import { errorLine, printData, printWords } from './output.ts';
-import { waitingPath, type EndedCommand, type OutputWishes } from './telling.ts';
+import {
+  gapWarning,
+  mastersWithGaps,
+  removeMarker,
+  type MasterLife,
+  type OutputFlag,
+} from './output-gaps.ts';
+import { DATA, failureWarning, noteWriteFailure, printWords } from './output.ts';
+import type { Settings } from './settings.ts';
+import { flagsOf, keepForPrinting, type EndedCommand, type OutputWishes } from './telling.ts';
 import type { SharedTerminal } from './terminal.ts';
 
 const WAITING_BYTES_MAX = 16 * 1024 * 1024;
 const NEWLINE = 0x0a;
-const FULL_MS = 10;
 
 /** Null: nobody wants to be told of single commands. Throws E_USAGE. */
 export const outputWishes = (values: FlagValues, isOnePlace: boolean): OutputWishes | null => {
@@ -38,24 +47,11 @@ export const outputWishes = (values: FlagValues, isOnePlace: boolean): OutputWis
 };
 
 type Stream = 'stdout' | 'stderr';
-const writeDescriptor = promisify(write);
 
-/** A terminal that was stopped by Ctrl-S must stop nothing else: Node would write to it synchronously. */
-const writeTerminal = async (stream: Stream, bytes: Uint8Array): Promise<void> => {
-  for (let start = 0; start < bytes.length;)
-    try {
-      const { bytesWritten } = await writeDescriptor(stream === 'stdout' ? 1 : 2, bytes, start);
-      start += bytesWritten;
-    } catch (error) {
-      if (errnoOf(error) !== 'EAGAIN') return;
-      await sleep(FULL_MS);
-    }
-};
-
-const put = (stream: Stream, bytes: Uint8Array): Promise<void> => {
-  if (process[stream].isTTY) return writeTerminal(stream, bytes);
-  return stream === 'stdout' ? printData(bytes) : printWords(bytes);
-};
+type About = Pick<
+  Settings,
+  'output' | 'outputAsTyped' | 'dir' | 'localMasters' | 'master' | 'quiet'
+> & { readonly terminal: SharedTerminal };
 
 /** With `tag` before each line. */
 const tagged = (bytes: Buffer, tag: Buffer, isLineStart: boolean): Buffer => {
@@ -71,38 +67,50 @@ const tagged = (bytes: Buffer, tag: Buffer, isLineStart: boolean): Buffer => {
 
 export class Outputs {
   private readonly wishes: OutputWishes;
-  private readonly output: string;
-  private readonly terminal: SharedTerminal;
+  private readonly about: About;
   private readonly joblog: Joblog | null;
   private readonly order: InOrder<EndedCommand> | null;
   private printed: Promise<void> = Promise.resolve();
   private waitingBytes = 0;
+  /** Incarnations of the masters whose output this process writes. */
+  private readonly own = new Set<string>();
+  /** Those of them that have told all their items. */
+  private readonly complete: MasterLife[] = [];
+  private readonly failed = new Set<OutputFlag>();
+  private isEnding = false;
 
-  constructor(
-    wishes: OutputWishes,
-    about: {
-      readonly output: string;
-      readonly localMasters: number;
-      readonly terminal: SharedTerminal;
-    },
-  ) {
+  constructor(wishes: OutputWishes, about: About) {
     this.wishes = wishes;
-    this.output = about.output;
-    this.terminal = about.terminal;
-    this.joblog = wishes.joblog === null ? null : new Joblog(wishes.joblog);
+    this.about = about;
+    this.joblog =
+      wishes.joblog === null
+        ? null
+        : new Joblog(wishes.joblog, (failure) => this.fail('joblog', failure));
     this.order = wishes.keepOrder
       ? new InOrder(about.localMasters, (ended) => this.queue(ended))
       : null;
   }
 
   hear(told: Told, master = 0): void {
-    if (told.kind === 'open') {
-      this.order?.isOpenFrom(master, told.place ?? Infinity);
-      return;
-    }
-    if (told.kind !== 'ended') return;
-    const failure = this.joblog?.add(told) ?? null;
-    if (failure !== null) this.terminal.write(`${errorLine(failure)}\n`);
+    if (told.kind === 'open') this.order?.isOpenFrom(master, told.place ?? Infinity);
+    else if (told.kind === 'began') this.begin(told);
+    else if (told.kind === 'complete') this.complete.push(told);
+    else if (told.kind === 'ended') this.add(told);
+  }
+
+  private begin({ epoch, incarnation }: MasterLife): void {
+    this.own.add(incarnation);
+    if (this.joblog === null || this.own.size > 1) return;
+    const { dir, master } = this.about;
+    const ports = {
+      directory: openCoordinationForReading(dir),
+      locks: new LockProcess({ root: dir, callTimeoutMs: master.clusterTimeoutMs }),
+    };
+    this.joblog.begin(new JoblogLock(ports, epoch, master.memberTtlMs));
+  }
+
+  private add(told: EndedCommand): void {
+    this.joblog?.add(told);
     if (!this.wishes.print) return;
     const ended = this.lightened(told);
     if (this.order === null) this.queue(ended);
@@ -114,11 +122,37 @@ export class Outputs {
     this.order?.hasEnded(master);
   }
 
-  /** Resolves when all has been passed on. */
-  async end(): Promise<void> {
+  /** Resolves when all has been passed on. `exitCode` is that of the job. */
+  async end(exitCode: number): Promise<void> {
+    this.isEnding = true;
     this.order?.end();
-    await this.printed;
-    this.joblog?.close();
+    await Promise.all([this.printed, this.joblog?.close()]);
+    for (const stream of Object.values(DATA))
+      await stream.sync().catch((failure: FlockstepError) => this.fail('print', failure));
+    if (this.own.size === 0) return;
+    for (const flag of flagsOf(this.wishes))
+      if (!this.failed.has(flag))
+        await this.reportGaps(flag, exitCode <= 1).catch((error: unknown) =>
+          this.fail(flag, storeError('look for gaps of output in', this.about.dir, error)),
+        );
+  }
+
+  private async reportGaps(flag: OutputFlag, isJobComplete: boolean): Promise<void> {
+    const { dir, outputAsTyped } = this.about;
+    for (const master of this.complete) await removeMarker(dir, master, flag);
+    const gaps = await mastersWithGaps(dir, flag, this.own);
+    if (gaps.length === 0) return;
+    const warning = gapWarning(flag, shellWords([outputAsTyped]));
+    // Also with --quiet: nothing else says that the output is incomplete.
+    this.about.terminal.write(`flockstep: warning: ${printable(warning)}\n`);
+    if (isJobComplete) for (const master of gaps) await removeMarker(dir, master, flag);
+  }
+
+  private fail(flag: OutputFlag, failure: FlockstepError): void {
+    if (this.failed.has(flag)) return;
+    this.failed.add(flag);
+    noteWriteFailure(failure);
+    if (!this.about.quiet && !this.isEnding) this.about.terminal.write(failureWarning(failure));
   }
 
   private lightened(ended: EndedCommand): EndedCommand {
@@ -128,10 +162,14 @@ export class Outputs {
         this.waitingBytes += length;
         return stream;
       }
-      const path = waitingPath(this.output);
       const bytes = Buffer.from(stream.base64, 'base64');
-      writeFileSync(path, bytes);
-      return { ...stream, base64: '', file: { path, bytes: bytes.length, isOwn: true } };
+      try {
+        const path = keepForPrinting(this.about.output, (target) => writeFileSync(target, bytes));
+        return { ...stream, base64: '', file: { path, bytes: bytes.length, isOwn: true } };
+      } catch (error) {
+        this.fail('print', storeError('keep output in', this.about.output, error));
+        return { bytes: 0, base64: '', file: null };
+      }
     };
     return { ...ended, stdout: move(ended.stdout), stderr: move(ended.stderr) };
   }
@@ -139,7 +177,9 @@ export class Outputs {
   private queue(ended: EndedCommand): void {
     this.printed = this.printed.then(async () => {
       if (ended.stdout.bytes + ended.stderr.bytes > 0)
-        await this.terminal.lend(() => this.print(ended));
+        await this.about.terminal.lend(() => this.print(ended));
+      for (const { file } of [ended.stdout, ended.stderr])
+        if (file?.isOwn === true) await unlink(file.path).catch(() => undefined);
       this.waitingBytes -= ended.stdout.base64.length + ended.stderr.base64.length;
     });
   }
@@ -148,7 +188,10 @@ export class Outputs {
   private async print(ended: EndedCommand): Promise<boolean> {
     let isEnded = true;
     for (const stream of ['stdout', 'stderr'] as const) {
-      const last = await this.printStream(ended, stream);
+      const last = await this.printStream(ended, stream).catch((error: unknown) => {
+        this.fail('print', storeError('read', ended[stream].file?.path ?? stream, error));
+        return null;
+      });
       if (last !== null && process[stream].isTTY) isEnded = last === NEWLINE;
     }
     return isEnded;
@@ -165,22 +208,15 @@ export class Outputs {
     let written = 0;
     const pass = async (chunk: Buffer): Promise<void> => {
       const isLineStart = last === null || last === NEWLINE;
-      await put(stream, tag === null ? chunk : tagged(chunk, tag, isLineStart));
+      await DATA[stream].writeInBackground(tag === null ? chunk : tagged(chunk, tag, isLineStart));
       last = chunk.at(-1) ?? last;
       written += chunk.length;
     };
     if (base64 !== '') await pass(Buffer.from(base64, 'base64'));
-    if (file !== null) {
-      try {
-        if (process[stream].writable)
-          for await (const chunk of createReadStream(file.path)) await pass(chunk as Buffer);
-      } catch {
-        // What is missing is told below.
-      }
-      if (file.isOwn) await unlink(file.path).catch(() => undefined);
-    }
+    if (file !== null && process[stream].writable)
+      for await (const chunk of createReadStream(file.path)) await pass(chunk as Buffer);
     if (tag !== null && last !== null && last !== NEWLINE) {
-      await put(stream, Buffer.from('\n'));
+      await DATA[stream].writeInBackground(Buffer.from('\n'));
       last = NEWLINE;
     }
     if (written < bytes && process[stream].writable) {

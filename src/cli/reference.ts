@@ -100,6 +100,10 @@ export const cliMarkdown = (): string =>
       'What was asked for goes to standard output, remarks and errors to standard error. The report of `run` and `master` is a remark: their standard output is for `--print` and `--json`.',
     ),
     '',
+    ...prose(
+      'If standard output or a file that was asked for cannot be written completely, the command ends with a line that names the cause, and with status 75 (no space) or 69. A closed pipe, as in `| head`, is no error.',
+    ),
+    '',
     '## Commands',
     '',
     ...COMMANDS.flatMap(commandSection),

@@ -1,11 +1,10 @@
 /** `report`: a job as one HTML file, which opens anywhere without a network. */
-import { randomBytes } from 'node:crypto';
 import { closeSync, openSync, readFileSync, readSync, realpathSync, statSync } from 'node:fs';
-import { basename, dirname, join, resolve } from 'node:path';
+import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { FlockstepError, isFlockstepError, storeError } from '../errors.ts';
-import { renameOver, unlinkQuietly, writeNewFile } from '../fs/durable.ts';
 import { openCoordinationForReading } from '../fs/open.ts';
+import { replaceFile } from '../fs/user-files.ts';
 import { lockText } from '../observe/job-text.ts';
 import { plural, printable } from '../observe/text.ts';
 import type { Status } from '../protocol/generated/status.ts';
@@ -95,21 +94,9 @@ const targetOf = (typed: string, isAsked: boolean): string => {
 };
 
 /** What the user has named, and no file beside it. */
-const unwritable = (typed: string, error: unknown): FlockstepError => {
-  const cause = isFlockstepError(error) ? error.cause : error;
+const unwritable = (typed: string, cause: unknown): FlockstepError => {
   const { code, message } = storeError('write the report to', `${typed} (-o)`, cause);
   return new FlockstepError(code === 'E_NO_SPACE' ? code : 'E_DIRECTORY', message, { cause });
-};
-
-const writeWhole = async (path: string, text: string): Promise<void> => {
-  const temporary = join(dirname(path), `.${basename(path)}-${randomBytes(8).toString('hex')}`);
-  await writeNewFile(temporary, Buffer.from(text), { durable: false });
-  try {
-    await renameOver(temporary, path);
-  } catch (error) {
-    await unlinkQuietly(temporary);
-    throw error;
-  }
 };
 
 export const report = async (parsed: Parsed): Promise<number> => {
@@ -130,7 +117,7 @@ export const report = async (parsed: Parsed): Promise<number> => {
     await printData(text);
     return 0;
   }
-  await writeWhole(target, text).catch((error: unknown) => {
+  await replaceFile(target, Buffer.from(text)).catch((error: unknown) => {
     throw unwritable(typed, error);
   });
   const size = `${Math.ceil(Buffer.byteLength(text) / 1000)} kB`;

@@ -30,7 +30,7 @@ import { combinedReport, nothingReported, remarks, runLocalMasters } from './loc
 import { Notes } from './notes.ts';
 import { areOnlookers, Onlookers } from './onlookers.ts';
 import { Outputs, outputWishes } from './outputs.ts';
-import { errorText, printJson, printWords } from './output.ts';
+import { errorText, printJsonAndGoOn, printWords, withWriteFailures } from './output.ts';
 import type { Parsed } from './parse.ts';
 import { processorsHere } from './processors.ts';
 import { checkResources } from './resources.ts';
@@ -130,7 +130,9 @@ const wordsFor = (settings: Settings, report: Report, part: Part): string => {
     return errorText(new FlockstepError(error.code as ErrorCode, error.message));
   if (part === 'failure' || (settings.quiet && exitCode === 0)) return '';
   const tell = part === 'line' ? textLine : settings.quiet ? textOfFailure : textReport;
-  return tell(report, contextOf(settings, report));
+  // A write failure changes the status here, and gets a line of its own afterwards.
+  const shown = { ...report, exitCode: withWriteFailures(report).exitCode };
+  return tell(shown, contextOf(settings, report));
 };
 
 /** Prints what is to be printed by this process at the end, and says its exit status. */
@@ -140,14 +142,16 @@ const conclude = async (
   { part, onlookers }: { readonly part: Part; readonly onlookers: Onlookers | null },
 ): Promise<number> => {
   if (settings.parent !== null) {
-    await printJson(report);
+    await printJsonAndGoOn(report);
     return report.exitCode;
   }
   const isFine = settings.stoppedOk && report.error?.code === 'E_INTERRUPTED';
   const told = isFine ? { ...report, exitCode: 0 } : report;
-  if (settings.json && part !== 'failure') await printJson(told);
+  await onlookers?.endMetrics(withWriteFailures(told).exitCode);
+  if (settings.json && part !== 'failure') await printJsonAndGoOn(withWriteFailures(told));
   await printWords(wordsFor(settings, told, part));
-  await onlookers?.end(told, part === 'whole' ? textReport(told, plainContext(settings)) : null);
+  const last = withWriteFailures(told);
+  await onlookers?.end(last, part === 'whole' ? textReport(last, plainContext(settings)) : null);
   return told.exitCode;
 };
 
@@ -187,7 +191,7 @@ const runOne = async (settings: Settings, { outputs: wishes, flags }: Wishes): P
   const onlookers = onlookersOf(flags, settings, terminal);
   const figures = areOnlookers(flags)
     ? new FiguresTeller(settings.master.workers, (told) => {
-        if (onlookers === null) void printJson(told);
+        if (onlookers === null) void printJsonAndGoOn(told);
         else onlookers.hear(told);
       })
     : null;
@@ -230,7 +234,8 @@ const runOne = async (settings: Settings, { outputs: wishes, flags }: Wishes): P
   guard.dispose();
   figures?.end();
   await notes.end(outcome);
-  await outputs?.end();
+  await listener.end();
+  await outputs?.end(outcome.exitCode);
   progress.finish();
   const elapsedMs = performance.now() - startedMs;
   const report = reportOf(outcome, { run: settings.master.run, elapsedMs });
@@ -274,7 +279,7 @@ const runMany = async (settings: Settings, { outputs: wishes, flags }: Wishes): 
     const outputs = wishes === null ? null : new Outputs(wishes, { ...settings, terminal });
     const listeners = { outputs: listenersOf(outputs, onlookers), terminal };
     const run = await runLocalMasters(settings, modeOf(settings), listeners);
-    await outputs?.end();
+    await outputs?.end(run.exitCode);
     report = combinedReport(run);
     for (const line of remarks(run, report)) await printWords(`${line}\n`);
     if (report === null) throw nothingReported(run);

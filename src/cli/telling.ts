@@ -3,12 +3,13 @@
  * command printed. The master's pool of workers is listened to; nothing else of it changes.
  *
  * Guarantee: an item is told once, after its result is decided. Not guaranteed: that one is told whose
- * master is killed at that moment; `results` has it.
+ * master is killed at that moment; output-gaps.ts reports that.
  */
 import { randomBytes } from 'node:crypto';
 import { constants, copyFileSync, existsSync, linkSync, mkdirSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { dirname, join } from 'node:path';
+import { storeError } from '../errors.ts';
 import { shellWords } from '../observe/text.ts';
 import type {
   Assignment,
@@ -22,7 +23,8 @@ import type {
 import type { Told } from '../protocol/generated/told.ts';
 import { outputLayout, STAGE_DIRECTORY } from '../protocol/output-layout.ts';
 import type { MasterEvent, MasterPorts } from '../runtime/options.ts';
-import { printJson } from './output.ts';
+import { createMarkers, type MasterLife, type OutputFlag } from './output-gaps.ts';
+import { printJsonAndGoOn } from './output.ts';
 
 export interface OutputWishes {
   readonly print: boolean;
@@ -31,13 +33,26 @@ export interface OutputWishes {
   readonly joblog: string | null;
 }
 
+export const flagsOf = ({ print, joblog }: OutputWishes): OutputFlag[] => [
+  ...(print ? (['print'] as const) : []),
+  ...(joblog === null ? [] : (['joblog'] as const)),
+];
+
 export type EndedCommand = Extract<Told, { kind: 'ended' }>;
 type Stream = EndedCommand['stdout'];
 
-/** Place for an output that waits to be printed; `gc` removes what a killed run has left there. */
-export const waitingPath = (output: string): string => {
+/**
+ * Lets `write` store an output that waits to be printed, and returns its path. `gc` removes what a killed run
+ * has left there.
+ */
+export const keepForPrinting = (output: string, write: (path: string) => void): string => {
   const path = join(output, STAGE_DIRECTORY, 'print', `${randomBytes(32).toString('hex')}-0`);
-  mkdirSync(dirname(path), { recursive: true });
+  try {
+    mkdirSync(dirname(path), { recursive: true });
+    write(path);
+  } catch (error) {
+    throw storeError('keep output for --print in', dirname(path), error);
+  }
   return path;
 };
 
@@ -48,6 +63,8 @@ export interface Teller {
   /** What was printed is wanted too. */
   readonly withOutput: boolean;
   readonly tell: (told: EndedCommand) => void;
+  /** The pool has started only when this has resolved. */
+  readonly begin: () => Promise<void>;
 }
 
 const placeOf = ({ parameters = [] }: SettledLease): number | null => {
@@ -67,6 +84,7 @@ export class ToldPool implements WorkerPool {
   private readonly given = new Map<number, Assignment>();
   /** Until it is known what came of them. */
   private readonly ended = new Map<string, Ended>();
+  private hasSkipped = false;
 
   constructor(pool: WorkerPool, teller: Teller) {
     this.size = pool.size;
@@ -74,8 +92,13 @@ export class ToldPool implements WorkerPool {
     this.teller = teller;
   }
 
-  start(events: WorkerEvents): Promise<void> {
-    return this.pool.start({
+  /** False if a command has ended whose result may be stored, but was not told. */
+  get hasToldAll(): boolean {
+    return !this.hasSkipped && this.ended.size === 0;
+  }
+
+  async start(events: WorkerEvents): Promise<void> {
+    const started = this.pool.start({
       ...events,
       result: (result) => {
         const assignment = this.given.get(result.worker);
@@ -84,6 +107,7 @@ export class ToldPool implements WorkerPool {
         events.result(result);
       },
     });
+    await Promise.all([started, this.teller.begin()]);
   }
 
   assign(worker: number, assignment: Assignment): void {
@@ -106,8 +130,14 @@ export class ToldPool implements WorkerPool {
   settled(lease: SettledLease, settlement: Settlement): void {
     const key = `${lease.item}-${lease.token}`;
     const ended = this.ended.get(key);
+    if (ended === undefined) return;
+    if (settlement === 'published' || settlement === 'failed') this.tell(lease, ended);
+    // Another master has published this result, and does not tell it.
+    else if (settlement === 'duplicate') this.hasSkipped = true;
     this.ended.delete(key);
-    if (ended === undefined || (settlement !== 'published' && settlement !== 'failed')) return;
+  }
+
+  private tell(lease: SettledLease, ended: Ended): void {
     const { result, assignment } = ended;
     this.teller.tell({
       schema: 'flockstep-told-v1',
@@ -138,13 +168,14 @@ export class ToldPool implements WorkerPool {
     if (kept === bytes && existsSync(published))
       return { bytes, base64: '', file: { path: published, bytes, isOwn: false } };
     // Cut, or of a command whose output is kept nowhere: its stage is removed in a moment.
-    const path = waitingPath(output);
     const staged = join(assignment.spool.directory, stream);
-    try {
-      linkSync(staged, path);
-    } catch {
-      copyFileSync(staged, path, constants.COPYFILE_FICLONE);
-    }
+    const path = keepForPrinting(output, (target) => {
+      try {
+        linkSync(staged, target);
+      } catch {
+        copyFileSync(staged, target, constants.COPYFILE_FICLONE);
+      }
+    });
     return { bytes, base64: '', file: { path, bytes: kept, isOwn: true } };
   }
 }
@@ -153,26 +184,46 @@ export class ToldPool implements WorkerPool {
 export class Listener {
   private readonly wishes: OutputWishes | null;
   private readonly output: string;
+  private readonly dir: string;
   private readonly outputs: { readonly hear: (told: Told) => void } | null;
+  private started: { readonly master: MasterLife; readonly pool: ToldPool } | null = null;
+  private beginning: Promise<void> = Promise.resolve();
 
   constructor(
     wishes: OutputWishes | null,
-    { output }: { readonly output: string },
+    { output, dir }: { readonly output: string; readonly dir: string },
     outputs: { readonly hear: (told: Told) => void } | null,
   ) {
     this.wishes = wishes;
     this.output = output;
+    this.dir = dir;
     this.outputs = outputs;
   }
 
   around(ports: MasterPorts): MasterPorts {
-    if (this.wishes === null) return ports;
-    const about = { output: this.output, host: hostname(), withOutput: this.wishes.print };
-    const tell = (told: Told): void => this.tell(told);
-    return {
-      ...ports,
-      workers: (...life) => new ToldPool(ports.workers(...life), { ...about, tell }),
+    const { wishes } = this;
+    if (wishes === null) return ports;
+    const workers = (epoch: string, incarnation: string): WorkerPool => {
+      const master = { epoch, incarnation };
+      const pool = new ToldPool(ports.workers(epoch, incarnation), {
+        output: this.output,
+        host: hostname(),
+        withOutput: wishes.print,
+        tell: (told) => this.tell(told),
+        begin: () => (this.beginning = this.begin(master, flagsOf(wishes))),
+      });
+      this.started = { master, pool };
+      return pool;
     };
+    return { ...ports, workers };
+  }
+
+  /** The master has ended. */
+  async end(): Promise<void> {
+    // A failure to begin has ended the master, which reports it.
+    await this.beginning.catch(() => undefined);
+    if (this.started?.pool.hasToldAll === true)
+      this.tell({ schema: 'flockstep-told-v1', kind: 'complete', ...this.started.master });
   }
 
   onEvent(event: MasterEvent): void {
@@ -185,8 +236,13 @@ export class Listener {
     });
   }
 
+  private async begin(master: MasterLife, flags: readonly OutputFlag[]): Promise<void> {
+    await createMarkers(this.dir, master, flags);
+    this.tell({ schema: 'flockstep-told-v1', kind: 'began', ...master });
+  }
+
   private tell(told: Told): void {
-    if (this.outputs === null) void printJson(told);
+    if (this.outputs === null) void printJsonAndGoOn(told);
     else this.outputs.hear(told);
   }
 }

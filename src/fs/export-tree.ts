@@ -4,23 +4,24 @@
  * Guarantee: nothing is written outside of its root, and no symbolic link below it is followed; a file is
  * replaced whole. Not guaranteed: that a content stays as it is when somebody changes the linked file.
  */
-import {
-  constants,
-  copyFileSync,
-  linkSync,
-  lstatSync,
-  mkdirSync,
-  renameSync,
-  rmdirSync,
-  rmSync,
-  unlinkSync,
-  writeFileSync,
-} from 'node:fs';
-import { randomBytes } from 'node:crypto';
+import { constants, existsSync, lstatSync, mkdirSync, rmdirSync, unlinkSync } from 'node:fs';
+import { copyFile, link } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { errnoOf, storeError } from '../errors.ts';
+import { replaceBy, replaceFile, syncFile } from './user-files.ts';
 
 export type Content = { readonly bytes: Uint8Array } | { readonly path: string };
+
+/** Node's recursive mkdir reports a full quota as ENOENT, and never returns below /proc. */
+const makeRoot = (path: string): void => {
+  if (existsSync(path)) return;
+  makeRoot(dirname(path));
+  try {
+    mkdirSync(path);
+  } catch (error) {
+    if (!existsSync(path)) throw storeError('make', path, error);
+  }
+};
 
 export class ExportTree {
   readonly root: string;
@@ -28,26 +29,21 @@ export class ExportTree {
 
   constructor(root: string) {
     this.root = root;
-    mkdirSync(root, { recursive: true });
+    makeRoot(root);
   }
 
   has(path: string): boolean {
     return lstatSync(join(this.root, path), { throwIfNoEntry: false })?.isFile() === true;
   }
 
-  put(path: string, content: Content): void {
+  async put(path: string, content: Content): Promise<void> {
     this.makeDirectory(dirname(path));
     const target = join(this.root, path);
-    const fresh = join(this.root, `.${randomBytes(8).toString('hex')}.part`);
     try {
-      if ('bytes' in content) writeFileSync(fresh, content.bytes, { flag: 'wx' });
-      else linkOrCopy(content.path, fresh);
-      renameSync(fresh, target);
+      if ('bytes' in content) await replaceFile(target, content.bytes);
+      else await replaceBy(target, (temporary) => linkOrCopy(content.path, temporary));
     } catch (error) {
       throw storeError('write', target, error);
-    } finally {
-      // Two links to one file are not renamed into one.
-      rmSync(fresh, { force: true });
     }
   }
 
@@ -80,11 +76,12 @@ export class ExportTree {
   }
 }
 
-const linkOrCopy = (source: string, target: string): void => {
+const linkOrCopy = async (source: string, target: string): Promise<void> => {
   try {
-    linkSync(source, target);
+    await link(source, target);
   } catch (error) {
     if (errnoOf(error) === 'ENOENT') throw error;
-    copyFileSync(source, target, constants.COPYFILE_FICLONE);
+    await copyFile(source, target, constants.COPYFILE_FICLONE);
+    await syncFile(target);
   }
 };

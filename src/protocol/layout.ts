@@ -73,6 +73,12 @@ export const layout = {
   /** What a master has met on its way, for people. */
   notes: (epoch: string, incarnation: string): SharedPath =>
     `epochs/${epoch}/logs/${incarnation}.notes`,
+  /** What the writers of `--print` and `--joblog` share. */
+  outputs: (epoch: string): SharedPath => `epochs/${epoch}/outputs`,
+  outputMarker: (epoch: string, incarnation: string, flag: 'print' | 'joblog'): SharedPath =>
+    `epochs/${epoch}/outputs/${incarnation}.${flag}`,
+  joblogLock: (epoch: string, number: number): SharedPath =>
+    `epochs/${epoch}/outputs/joblog.${number}.lock`,
   inputs: (epoch: string): SharedPath => `epochs/${epoch}/inputs`,
   input: (epoch: string, id: string): SharedPath =>
     `epochs/${epoch}/inputs/${id.slice(0, 2)}/${id}`,

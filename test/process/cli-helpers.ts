@@ -92,10 +92,14 @@ export const flockstep = (
     cwd?: string;
     /** As if on a host of this name (otherHostsMissing). */
     host?: string;
+    /** A shell command that prepares the process: limits, redirections. */
+    before?: string;
   } = {},
 ): Running => {
   const place = options.host === undefined ? [] : onHost(options.host);
-  const [program = '', ...rest] = [...place, process.execPath, main, ...words];
+  const shell =
+    options.before === undefined ? [] : ['bash', '-c', `${options.before}; exec "$@"`, 'bash'];
+  const [program = '', ...rest] = [...place, ...shell, process.execPath, main, ...words];
   const child = spawn(program, rest, {
     cwd: options.cwd,
     env: { ...cleanEnvironment(), ...options.environment },

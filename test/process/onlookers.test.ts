@@ -114,14 +114,15 @@ test('a job that stops early says why', async (t) => {
   assert.equal(told.length, 2);
 });
 
-test('what cannot be written or told is a line, and nothing more', async (t) => {
+test('metrics that cannot be written fail the run at its end; a failed notice is only a line', async (t) => {
   const ground = makeGround(t, 2);
   const metrics = join(ground.path, 'nowhere', 'job.prom');
-  const words = ['--metrics', metrics, '--notify', 'echo no mail >&2; exit 3', '--', 'cat', '{}'];
+  const words = ['--metrics', metrics, '--notify', 'echo no mail >&2; exit 3', '--', ground.quick];
   const { status, stderr } = await run(t, ground, words).ended;
-  assert.equal(status, 0, stderr);
-  assert.match(stderr, /^flockstep: warning: write the metrics to \S+job\.prom: ENOENT .*$/m);
-  assert.equal(stderr.split('write the metrics').length, 2, 'once');
+  assert.equal(status, 69, stderr);
+  assert.equal(ground.executions().length, 2);
+  assert.match(stderr, /^flockstep: write the metrics to \S+job\.prom: ENOENT .*\[E_STORE\]\n$/m);
+  assert.ok(stderr.split('warning: write the metrics').length <= 2, 'at most one warning before');
   assert.match(stderr, /^flockstep: warning: the command of --notify ended with 3: no mail$/m);
 });
 

@@ -62,15 +62,19 @@ test('nothing is written before each master has told its figures, or has ended',
   const directory = mkdtempSync(join(tmpdir(), 'flockstep-metrics-'));
   t.after(() => rmSync(directory, { recursive: true }));
   const path = join(directory, 'job.prom');
-  const written = async (localMasters: number, tell: (file: MetricsFile) => void) => {
+  const written = async (
+    localMasters: number,
+    tell: (file: MetricsFile) => void,
+    patienceMs = 20_000,
+  ) => {
     const file = new MetricsFile(path, { output: 'o', localMasters }, assert.ifError);
     tell(file);
-    await sleep(200);
+    for (let ms = 0; ms < patienceMs && !existsSync(path); ms += 20) await sleep(20);
     const isThere = existsSync(path);
     rmSync(path, { force: true });
     return isThere;
   };
-  assert.equal(await written(2, (file) => file.hear(1, { ...FIGURES, rank: 1 })), false);
+  assert.equal(await written(2, (file) => file.hear(1, { ...FIGURES, rank: 1 }), 200), false);
   const both = (file: MetricsFile): void => [1, 0].forEach((rank) => file.hear(rank, FIGURES));
   assert.equal(await written(2, both), true);
   const alone = (file: MetricsFile): void => {

@@ -111,6 +111,7 @@ test('an item is told once, when it has ended for good', async () => {
   const listening = new ToldPool(pool, {
     ...{ output: '/nowhere', host: 'h', withOutput: true },
     tell: (each) => told.push(each),
+    begin: () => Promise.resolve(),
   });
   await listening.start({ ready: () => undefined, result: () => undefined, died: () => undefined });
   assert.equal(listening.scratch(), '/scratch/1', 'commands have what they have unheard');

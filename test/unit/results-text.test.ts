@@ -127,7 +127,7 @@ test('names that lead elsewhere, are too long or meet each other get places of t
   );
 });
 
-test('an export follows no link out of its directory, and spares what a link leads to', (t) => {
+test('an export follows no link out of its directory, and spares what a link leads to', async (t) => {
   const ground = mkdtempSync(join(tmpdir(), 'flockstep-export-'));
   t.after(() => rmSync(ground, { recursive: true, force: true }));
   const [outside, root] = [join(ground, 'outside'), join(ground, 'root')];
@@ -136,9 +136,9 @@ test('an export follows no link out of its directory, and spares what a link lea
   const tree = new ExportTree(root);
   symlinkSync(outside, join(root, 'a'));
   symlinkSync(join(outside, 'stdout'), join(root, 'b'));
-  tree.put('a/stdout', { bytes: Buffer.from('new') });
-  tree.put('b', { path: join(root, 'a/stdout') });
-  tree.put('b', { path: join(root, 'a/stdout') });
+  await tree.put('a/stdout', { bytes: Buffer.from('new') });
+  await tree.put('b', { path: join(root, 'a/stdout') });
+  await tree.put('b', { path: join(root, 'a/stdout') });
   assert.equal(readFileSync(join(outside, 'stdout'), 'utf8'), 'mine');
   assert.equal(readFileSync(join(root, 'b'), 'utf8'), 'new');
   tree.remove('a/stdout');

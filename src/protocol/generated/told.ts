@@ -49,6 +49,11 @@ isOwn: boolean
 }
 } | {
 schema: "flockstep-told-v1"
+kind: ("began" | "complete")
+epoch: string
+incarnation: string
+} | {
+schema: "flockstep-told-v1"
 kind: "open"
 place: (number | null)
 } | {
@@ -95,7 +100,7 @@ kind: "alone"
 lost: string
 })
 
-const schema31 = {"$schema":"https://json-schema.org/draft/2020-12/schema","$id":"flockstep-told-v1","title":"Told","description":"What a master that `run` has started tells it while it works, a line each on standard output.","oneOf":[{"description":"An item has ended for good, by this command.","type":"object","additionalProperties":false,"required":["schema","kind","item","name","place","command","host","startedAt","durationMs","exitStatus","signal","timedOut","stdout","stderr"],"properties":{"schema":{"const":"flockstep-told-v1","type":"string"},"kind":{"const":"ended","type":"string"},"item":{"type":"string","pattern":"^[0-9a-f]{64}$"},"name":{"anyOf":[{"type":"string","pattern":"^[^\\u0000]{0,4096}$"},{"type":"null"}]},"place":{"anyOf":[{"type":"integer","minimum":0,"maximum":9007199254740991,"description":"Among the inputs, from 1."},{"type":"null"}]},"command":{"type":"string","pattern":"^[^\\u0000]*$"},"host":{"type":"string","pattern":"^[^\\u0000]{0,128}$"},"startedAt":{"type":"integer","minimum":0,"maximum":9007199254740991},"durationMs":{"type":"number","minimum":0},"exitStatus":{"anyOf":[{"type":"integer","minimum":0,"maximum":255},{"type":"null"}]},"signal":{"anyOf":[{"type":"string","pattern":"^SIG[A-Z0-9]{1,12}$"},{"type":"null"}]},"timedOut":{"type":"boolean"},"stdout":{"type":"object","additionalProperties":false,"required":["bytes","base64","file"],"properties":{"bytes":{"type":"integer","minimum":0,"maximum":9007199254740991,"description":"That were written; what is here may be less."},"base64":{"type":"string","pattern":"^[A-Za-z0-9+/]{0,87384}={0,2}$"},"file":{"anyOf":[{"type":"object","additionalProperties":false,"required":["path","bytes","isOwn"],"description":"Where it is longer than what stands here.","properties":{"path":{"type":"string","pattern":"^/[^\\u0000]*$"},"bytes":{"type":"integer","minimum":0,"maximum":9007199254740991},"isOwn":{"type":"boolean","description":"It was made to be passed on, and is removed afterwards."}}},{"type":"null"}]}}},"stderr":{"type":"object","additionalProperties":false,"required":["bytes","base64","file"],"properties":{"bytes":{"type":"integer","minimum":0,"maximum":9007199254740991,"description":"That were written; what is here may be less."},"base64":{"type":"string","pattern":"^[A-Za-z0-9+/]{0,87384}={0,2}$"},"file":{"anyOf":[{"type":"object","additionalProperties":false,"required":["path","bytes","isOwn"],"description":"Where it is longer than what stands here.","properties":{"path":{"type":"string","pattern":"^/[^\\u0000]*$"},"bytes":{"type":"integer","minimum":0,"maximum":9007199254740991},"isOwn":{"type":"boolean","description":"It was made to be passed on, and is removed afterwards."}}},{"type":"null"}]}}}}},{"description":"Every input before this place has ended, in the shards that this master vouches for.","type":"object","additionalProperties":false,"required":["schema","kind","place"],"properties":{"schema":{"const":"flockstep-told-v1","type":"string"},"kind":{"const":"open","type":"string"},"place":{"anyOf":[{"type":"integer","minimum":0,"maximum":9007199254740991,"description":"Null: nothing is left there."},{"type":"null"}]}}},{"description":"What this master knows of the job now and then, for --metrics.","type":"object","additionalProperties":false,"required":["schema","kind","rank","masters","pending","running","done","failed","workers","busy","failures","commandMs","provedAt"],"properties":{"schema":{"const":"flockstep-told-v1","type":"string"},"kind":{"const":"figures","type":"string"},"rank":{"type":"integer","minimum":0,"maximum":65535,"description":"When it joined."},"masters":{"type":"integer","minimum":0,"maximum":9007199254740991,"description":"Of the view that it is in."},"pending":{"type":"integer","minimum":0,"maximum":9007199254740991,"description":"Items of the whole job, as the next three."},"running":{"type":"integer","minimum":0,"maximum":9007199254740991},"done":{"type":"integer","minimum":0,"maximum":9007199254740991},"failed":{"type":"integer","minimum":0,"maximum":9007199254740991},"workers":{"type":"integer","minimum":0,"maximum":9007199254740991,"description":"Its own, as all that follows."},"busy":{"type":"integer","minimum":0,"maximum":9007199254740991},"failures":{"type":"integer","minimum":0,"maximum":9007199254740991,"description":"Executions that failed."},"commandMs":{"type":"integer","minimum":0,"maximum":9007199254740991,"description":"That all commands took which have ended."},"provedAt":{"type":"integer","minimum":0,"maximum":9007199254740991,"description":"Unix milliseconds of the last proof of the lock; 0: there was none."}}},{"description":"The masters of all other hosts were lost.","type":"object","additionalProperties":false,"required":["schema","kind","lost"],"properties":{"schema":{"const":"flockstep-told-v1","type":"string"},"kind":{"const":"alone","type":"string"},"lost":{"type":"string","pattern":"^[^\\u0000]{0,4096}$","description":"Their names, for people."}}}]};
+const schema31 = {"$schema":"https://json-schema.org/draft/2020-12/schema","$id":"flockstep-told-v1","title":"Told","description":"What a master that `run` has started tells it while it works, a line each on standard output.","oneOf":[{"description":"An item has ended for good, by this command.","type":"object","additionalProperties":false,"required":["schema","kind","item","name","place","command","host","startedAt","durationMs","exitStatus","signal","timedOut","stdout","stderr"],"properties":{"schema":{"const":"flockstep-told-v1","type":"string"},"kind":{"const":"ended","type":"string"},"item":{"type":"string","pattern":"^[0-9a-f]{64}$"},"name":{"anyOf":[{"type":"string","pattern":"^[^\\u0000]{0,4096}$"},{"type":"null"}]},"place":{"anyOf":[{"type":"integer","minimum":0,"maximum":9007199254740991,"description":"Among the inputs, from 1."},{"type":"null"}]},"command":{"type":"string","pattern":"^[^\\u0000]*$"},"host":{"type":"string","pattern":"^[^\\u0000]{0,128}$"},"startedAt":{"type":"integer","minimum":0,"maximum":9007199254740991},"durationMs":{"type":"number","minimum":0},"exitStatus":{"anyOf":[{"type":"integer","minimum":0,"maximum":255},{"type":"null"}]},"signal":{"anyOf":[{"type":"string","pattern":"^SIG[A-Z0-9]{1,12}$"},{"type":"null"}]},"timedOut":{"type":"boolean"},"stdout":{"type":"object","additionalProperties":false,"required":["bytes","base64","file"],"properties":{"bytes":{"type":"integer","minimum":0,"maximum":9007199254740991,"description":"That were written; what is here may be less."},"base64":{"type":"string","pattern":"^[A-Za-z0-9+/]{0,87384}={0,2}$"},"file":{"anyOf":[{"type":"object","additionalProperties":false,"required":["path","bytes","isOwn"],"description":"Where it is longer than what stands here.","properties":{"path":{"type":"string","pattern":"^/[^\\u0000]*$"},"bytes":{"type":"integer","minimum":0,"maximum":9007199254740991},"isOwn":{"type":"boolean","description":"It was made to be passed on, and is removed afterwards."}}},{"type":"null"}]}}},"stderr":{"type":"object","additionalProperties":false,"required":["bytes","base64","file"],"properties":{"bytes":{"type":"integer","minimum":0,"maximum":9007199254740991,"description":"That were written; what is here may be less."},"base64":{"type":"string","pattern":"^[A-Za-z0-9+/]{0,87384}={0,2}$"},"file":{"anyOf":[{"type":"object","additionalProperties":false,"required":["path","bytes","isOwn"],"description":"Where it is longer than what stands here.","properties":{"path":{"type":"string","pattern":"^/[^\\u0000]*$"},"bytes":{"type":"integer","minimum":0,"maximum":9007199254740991},"isOwn":{"type":"boolean","description":"It was made to be passed on, and is removed afterwards."}}},{"type":"null"}]}}}}},{"description":"began: this master is about to run commands. complete: it has ended, and has told every item that it finished.","type":"object","additionalProperties":false,"required":["schema","kind","epoch","incarnation"],"properties":{"schema":{"const":"flockstep-told-v1","type":"string"},"kind":{"enum":["began","complete"],"type":"string"},"epoch":{"type":"string","pattern":"^[0-9a-f]{64}$"},"incarnation":{"type":"string","pattern":"^[0-9a-f]{32}$"}}},{"description":"Every input before this place has ended, in the shards that this master vouches for.","type":"object","additionalProperties":false,"required":["schema","kind","place"],"properties":{"schema":{"const":"flockstep-told-v1","type":"string"},"kind":{"const":"open","type":"string"},"place":{"anyOf":[{"type":"integer","minimum":0,"maximum":9007199254740991,"description":"Null: nothing is left there."},{"type":"null"}]}}},{"description":"What this master knows of the job now and then, for --metrics.","type":"object","additionalProperties":false,"required":["schema","kind","rank","masters","pending","running","done","failed","workers","busy","failures","commandMs","provedAt"],"properties":{"schema":{"const":"flockstep-told-v1","type":"string"},"kind":{"const":"figures","type":"string"},"rank":{"type":"integer","minimum":0,"maximum":65535,"description":"When it joined."},"masters":{"type":"integer","minimum":0,"maximum":9007199254740991,"description":"Of the view that it is in."},"pending":{"type":"integer","minimum":0,"maximum":9007199254740991,"description":"Items of the whole job, as the next three."},"running":{"type":"integer","minimum":0,"maximum":9007199254740991},"done":{"type":"integer","minimum":0,"maximum":9007199254740991},"failed":{"type":"integer","minimum":0,"maximum":9007199254740991},"workers":{"type":"integer","minimum":0,"maximum":9007199254740991,"description":"Its own, as all that follows."},"busy":{"type":"integer","minimum":0,"maximum":9007199254740991},"failures":{"type":"integer","minimum":0,"maximum":9007199254740991,"description":"Executions that failed."},"commandMs":{"type":"integer","minimum":0,"maximum":9007199254740991,"description":"That all commands took which have ended."},"provedAt":{"type":"integer","minimum":0,"maximum":9007199254740991,"description":"Unix milliseconds of the last proof of the lock; 0: there was none."}}},{"description":"The masters of all other hosts were lost.","type":"object","additionalProperties":false,"required":["schema","kind","lost"],"properties":{"schema":{"const":"flockstep-told-v1","type":"string"},"kind":{"const":"alone","type":"string"},"lost":{"type":"string","pattern":"^[^\\u0000]{0,4096}$","description":"Their names, for people."}}}]};
 const func0 = Object.prototype.hasOwnProperty;
 const pattern4 = new RegExp("^[0-9a-f]{64}$", "u");
 const pattern5 = new RegExp("^[^\\u0000]{0,4096}$", "u");
@@ -104,6 +109,7 @@ const pattern7 = new RegExp("^[^\\u0000]{0,128}$", "u");
 const pattern8 = new RegExp("^SIG[A-Z0-9]{1,12}$", "u");
 const pattern9 = new RegExp("^[A-Za-z0-9+/]{0,87384}={0,2}$", "u");
 const pattern10 = new RegExp("^/[^\\u0000]*$", "u");
+const pattern14 = new RegExp("^[0-9a-f]{32}$", "u");
 
 function validate20(data, {instancePath="", parentData, parentDataProperty, rootData=data, dynamicAnchors={}}={}){
 /*# sourceURL="flockstep-told-v1" */;
@@ -1388,7 +1394,7 @@ const _errs84 = errors;
 if(errors === _errs84){
 if(data && typeof data == "object" && !Array.isArray(data)){
 let missing5;
-if(((((data.schema === undefined) || (!(func0.call(data, "schema")))) && (missing5 = "schema")) || (((data.kind === undefined) || (!(func0.call(data, "kind")))) && (missing5 = "kind"))) || (((data.place === undefined) || (!(func0.call(data, "place")))) && (missing5 = "place"))){
+if((((((data.schema === undefined) || (!(func0.call(data, "schema")))) && (missing5 = "schema")) || (((data.kind === undefined) || (!(func0.call(data, "kind")))) && (missing5 = "kind"))) || (((data.epoch === undefined) || (!(func0.call(data, "epoch")))) && (missing5 = "epoch"))) || (((data.incarnation === undefined) || (!(func0.call(data, "incarnation")))) && (missing5 = "incarnation"))){
 const err75 = {instancePath,schemaPath:"#/oneOf/1/required",keyword:"required",params:{missingProperty: missing5},message:"must have required property '"+missing5+"'"};
 if(vErrors === null){
 vErrors = [err75];
@@ -1401,7 +1407,7 @@ errors++;
 else {
 const _errs86 = errors;
 for(const key5 of Object.keys(data)){
-if(!(((key5 === "schema") || (key5 === "kind")) || (key5 === "place"))){
+if(!((((key5 === "schema") || (key5 === "kind")) || (key5 === "epoch")) || (key5 === "incarnation"))){
 const err76 = {instancePath,schemaPath:"#/oneOf/1/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key5},message:"must NOT have additional properties"};
 if(vErrors === null){
 vErrors = [err76];
@@ -1456,8 +1462,8 @@ vErrors.push(err79);
 }
 errors++;
 }
-if("open" !== data27){
-const err80 = {instancePath:instancePath+"/kind",schemaPath:"#/oneOf/1/properties/kind/const",keyword:"const",params:{allowedValue: "open"},message:"must be equal to constant"};
+if(!((data27 === "began") || (data27 === "complete"))){
+const err80 = {instancePath:instancePath+"/kind",schemaPath:"#/oneOf/1/properties/kind/enum",keyword:"enum",params:{allowedValues: schema31.oneOf[1].properties.kind.enum},message:"must be equal to one of the allowed values"};
 if(vErrors === null){
 vErrors = [err80];
 }
@@ -1472,14 +1478,13 @@ else {
 var valid12 = true;
 }
 if(valid12){
-if(data.place !== undefined && func0.call(data, "place")){
-let data28 = data.place;
+if(data.epoch !== undefined && func0.call(data, "epoch")){
+let data28 = data.epoch;
 const _errs91 = errors;
-const _errs92 = errors;
-let valid13 = false;
-const _errs93 = errors;
-if(!(((typeof data28 == "number") && (!(data28 % 1) && !isNaN(data28))) && (isFinite(data28)))){
-const err81 = {instancePath:instancePath+"/place",schemaPath:"#/oneOf/1/properties/place/anyOf/0/type",keyword:"type",params:{type: "integer"},message:"must be integer"};
+if(errors === _errs91){
+if(typeof data28 === "string"){
+if(!pattern4.test(data28)){
+const err81 = {instancePath:instancePath+"/epoch",schemaPath:"#/oneOf/1/properties/epoch/pattern",keyword:"pattern",params:{pattern: "^[0-9a-f]{64}$"},message:"must match pattern \""+"^[0-9a-f]{64}$"+"\""};
 if(vErrors === null){
 vErrors = [err81];
 }
@@ -1488,10 +1493,9 @@ vErrors.push(err81);
 }
 errors++;
 }
-if(errors === _errs93){
-if((typeof data28 == "number") && (isFinite(data28))){
-if(data28 > 9007199254740991 || isNaN(data28)){
-const err82 = {instancePath:instancePath+"/place",schemaPath:"#/oneOf/1/properties/place/anyOf/0/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"};
+}
+else {
+const err82 = {instancePath:instancePath+"/epoch",schemaPath:"#/oneOf/1/properties/epoch/type",keyword:"type",params:{type: "string"},message:"must be string"};
 if(vErrors === null){
 vErrors = [err82];
 }
@@ -1500,9 +1504,20 @@ vErrors.push(err82);
 }
 errors++;
 }
+}
+var valid12 = _errs91 === errors;
+}
 else {
-if(data28 < 0 || isNaN(data28)){
-const err83 = {instancePath:instancePath+"/place",schemaPath:"#/oneOf/1/properties/place/anyOf/0/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"};
+var valid12 = true;
+}
+if(valid12){
+if(data.incarnation !== undefined && func0.call(data, "incarnation")){
+let data29 = data.incarnation;
+const _errs93 = errors;
+if(errors === _errs93){
+if(typeof data29 === "string"){
+if(!pattern14.test(data29)){
+const err83 = {instancePath:instancePath+"/incarnation",schemaPath:"#/oneOf/1/properties/incarnation/pattern",keyword:"pattern",params:{pattern: "^[0-9a-f]{32}$"},message:"must match pattern \""+"^[0-9a-f]{32}$"+"\""};
 if(vErrors === null){
 vErrors = [err83];
 }
@@ -1512,13 +1527,8 @@ vErrors.push(err83);
 errors++;
 }
 }
-}
-}
-var _valid7 = _errs93 === errors;
-valid13 = valid13 || _valid7;
-const _errs95 = errors;
-if(data28 !== null){
-const err84 = {instancePath:instancePath+"/place",schemaPath:"#/oneOf/1/properties/place/anyOf/1/type",keyword:"type",params:{type: "null"},message:"must be null"};
+else {
+const err84 = {instancePath:instancePath+"/incarnation",schemaPath:"#/oneOf/1/properties/incarnation/type",keyword:"type",params:{type: "string"},message:"must be string"};
 if(vErrors === null){
 vErrors = [err84];
 }
@@ -1527,30 +1537,8 @@ vErrors.push(err84);
 }
 errors++;
 }
-var _valid7 = _errs95 === errors;
-valid13 = valid13 || _valid7;
-if(!valid13){
-const err85 = {instancePath:instancePath+"/place",schemaPath:"#/oneOf/1/properties/place/anyOf",keyword:"anyOf",params:{},message:"must match a schema in anyOf"};
-if(vErrors === null){
-vErrors = [err85];
 }
-else {
-vErrors.push(err85);
-}
-errors++;
-}
-else {
-errors = _errs92;
-if(vErrors !== null){
-if(_errs92){
-vErrors.length = _errs92;
-}
-else {
-vErrors = null;
-}
-}
-}
-var valid12 = _errs91 === errors;
+var valid12 = _errs93 === errors;
 }
 else {
 var valid12 = true;
@@ -1560,13 +1548,14 @@ var valid12 = true;
 }
 }
 }
-else {
-const err86 = {instancePath,schemaPath:"#/oneOf/1/type",keyword:"type",params:{type: "object"},message:"must be object"};
-if(vErrors === null){
-vErrors = [err86];
 }
 else {
-vErrors.push(err86);
+const err85 = {instancePath,schemaPath:"#/oneOf/1/type",keyword:"type",params:{type: "object"},message:"must be object"};
+if(vErrors === null){
+vErrors = [err85];
+}
+else {
+vErrors.push(err85);
 }
 errors++;
 }
@@ -1584,12 +1573,25 @@ if(props2 !== true){
 props2 = true;
 }
 }
-const _errs97 = errors;
-if(errors === _errs97){
+const _errs95 = errors;
+if(errors === _errs95){
 if(data && typeof data == "object" && !Array.isArray(data)){
 let missing6;
-if(((((((((((((((data.schema === undefined) || (!(func0.call(data, "schema")))) && (missing6 = "schema")) || (((data.kind === undefined) || (!(func0.call(data, "kind")))) && (missing6 = "kind"))) || (((data.rank === undefined) || (!(func0.call(data, "rank")))) && (missing6 = "rank"))) || (((data.masters === undefined) || (!(func0.call(data, "masters")))) && (missing6 = "masters"))) || (((data.pending === undefined) || (!(func0.call(data, "pending")))) && (missing6 = "pending"))) || (((data.running === undefined) || (!(func0.call(data, "running")))) && (missing6 = "running"))) || (((data.done === undefined) || (!(func0.call(data, "done")))) && (missing6 = "done"))) || (((data.failed === undefined) || (!(func0.call(data, "failed")))) && (missing6 = "failed"))) || (((data.workers === undefined) || (!(func0.call(data, "workers")))) && (missing6 = "workers"))) || (((data.busy === undefined) || (!(func0.call(data, "busy")))) && (missing6 = "busy"))) || (((data.failures === undefined) || (!(func0.call(data, "failures")))) && (missing6 = "failures"))) || (((data.commandMs === undefined) || (!(func0.call(data, "commandMs")))) && (missing6 = "commandMs"))) || (((data.provedAt === undefined) || (!(func0.call(data, "provedAt")))) && (missing6 = "provedAt"))){
-const err87 = {instancePath,schemaPath:"#/oneOf/2/required",keyword:"required",params:{missingProperty: missing6},message:"must have required property '"+missing6+"'"};
+if(((((data.schema === undefined) || (!(func0.call(data, "schema")))) && (missing6 = "schema")) || (((data.kind === undefined) || (!(func0.call(data, "kind")))) && (missing6 = "kind"))) || (((data.place === undefined) || (!(func0.call(data, "place")))) && (missing6 = "place"))){
+const err86 = {instancePath,schemaPath:"#/oneOf/2/required",keyword:"required",params:{missingProperty: missing6},message:"must have required property '"+missing6+"'"};
+if(vErrors === null){
+vErrors = [err86];
+}
+else {
+vErrors.push(err86);
+}
+errors++;
+}
+else {
+const _errs97 = errors;
+for(const key6 of Object.keys(data)){
+if(!(((key6 === "schema") || (key6 === "kind")) || (key6 === "place"))){
+const err87 = {instancePath,schemaPath:"#/oneOf/2/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key6},message:"must NOT have additional properties"};
 if(vErrors === null){
 vErrors = [err87];
 }
@@ -1597,12 +1599,15 @@ else {
 vErrors.push(err87);
 }
 errors++;
+break;
 }
-else {
-const _errs99 = errors;
-for(const key6 of Object.keys(data)){
-if(!(func0.call(schema31.oneOf[2].properties, key6))){
-const err88 = {instancePath,schemaPath:"#/oneOf/2/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key6},message:"must NOT have additional properties"};
+}
+if(_errs97 === errors){
+if(data.schema !== undefined && func0.call(data, "schema")){
+let data30 = data.schema;
+const _errs98 = errors;
+if(typeof data30 !== "string"){
+const err88 = {instancePath:instancePath+"/schema",schemaPath:"#/oneOf/2/properties/schema/type",keyword:"type",params:{type: "string"},message:"must be string"};
 if(vErrors === null){
 vErrors = [err88];
 }
@@ -1610,15 +1615,9 @@ else {
 vErrors.push(err88);
 }
 errors++;
-break;
 }
-}
-if(_errs99 === errors){
-if(data.schema !== undefined && func0.call(data, "schema")){
-let data29 = data.schema;
-const _errs100 = errors;
-if(typeof data29 !== "string"){
-const err89 = {instancePath:instancePath+"/schema",schemaPath:"#/oneOf/2/properties/schema/type",keyword:"type",params:{type: "string"},message:"must be string"};
+if("flockstep-told-v1" !== data30){
+const err89 = {instancePath:instancePath+"/schema",schemaPath:"#/oneOf/2/properties/schema/const",keyword:"const",params:{allowedValue: "flockstep-told-v1"},message:"must be equal to constant"};
 if(vErrors === null){
 vErrors = [err89];
 }
@@ -1627,8 +1626,17 @@ vErrors.push(err89);
 }
 errors++;
 }
-if("flockstep-told-v1" !== data29){
-const err90 = {instancePath:instancePath+"/schema",schemaPath:"#/oneOf/2/properties/schema/const",keyword:"const",params:{allowedValue: "flockstep-told-v1"},message:"must be equal to constant"};
+var valid13 = _errs98 === errors;
+}
+else {
+var valid13 = true;
+}
+if(valid13){
+if(data.kind !== undefined && func0.call(data, "kind")){
+let data31 = data.kind;
+const _errs100 = errors;
+if(typeof data31 !== "string"){
+const err90 = {instancePath:instancePath+"/kind",schemaPath:"#/oneOf/2/properties/kind/type",keyword:"type",params:{type: "string"},message:"must be string"};
 if(vErrors === null){
 vErrors = [err90];
 }
@@ -1637,17 +1645,8 @@ vErrors.push(err90);
 }
 errors++;
 }
-var valid14 = _errs100 === errors;
-}
-else {
-var valid14 = true;
-}
-if(valid14){
-if(data.kind !== undefined && func0.call(data, "kind")){
-let data30 = data.kind;
-const _errs102 = errors;
-if(typeof data30 !== "string"){
-const err91 = {instancePath:instancePath+"/kind",schemaPath:"#/oneOf/2/properties/kind/type",keyword:"type",params:{type: "string"},message:"must be string"};
+if("open" !== data31){
+const err91 = {instancePath:instancePath+"/kind",schemaPath:"#/oneOf/2/properties/kind/const",keyword:"const",params:{allowedValue: "open"},message:"must be equal to constant"};
 if(vErrors === null){
 vErrors = [err91];
 }
@@ -1656,8 +1655,20 @@ vErrors.push(err91);
 }
 errors++;
 }
-if("figures" !== data30){
-const err92 = {instancePath:instancePath+"/kind",schemaPath:"#/oneOf/2/properties/kind/const",keyword:"const",params:{allowedValue: "figures"},message:"must be equal to constant"};
+var valid13 = _errs100 === errors;
+}
+else {
+var valid13 = true;
+}
+if(valid13){
+if(data.place !== undefined && func0.call(data, "place")){
+let data32 = data.place;
+const _errs102 = errors;
+const _errs103 = errors;
+let valid14 = false;
+const _errs104 = errors;
+if(!(((typeof data32 == "number") && (!(data32 % 1) && !isNaN(data32))) && (isFinite(data32)))){
+const err92 = {instancePath:instancePath+"/place",schemaPath:"#/oneOf/2/properties/place/anyOf/0/type",keyword:"type",params:{type: "integer"},message:"must be integer"};
 if(vErrors === null){
 vErrors = [err92];
 }
@@ -1666,17 +1677,10 @@ vErrors.push(err92);
 }
 errors++;
 }
-var valid14 = _errs102 === errors;
-}
-else {
-var valid14 = true;
-}
-if(valid14){
-if(data.rank !== undefined && func0.call(data, "rank")){
-let data31 = data.rank;
-const _errs104 = errors;
-if(!(((typeof data31 == "number") && (!(data31 % 1) && !isNaN(data31))) && (isFinite(data31)))){
-const err93 = {instancePath:instancePath+"/rank",schemaPath:"#/oneOf/2/properties/rank/type",keyword:"type",params:{type: "integer"},message:"must be integer"};
+if(errors === _errs104){
+if((typeof data32 == "number") && (isFinite(data32))){
+if(data32 > 9007199254740991 || isNaN(data32)){
+const err93 = {instancePath:instancePath+"/place",schemaPath:"#/oneOf/2/properties/place/anyOf/0/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"};
 if(vErrors === null){
 vErrors = [err93];
 }
@@ -1685,10 +1689,9 @@ vErrors.push(err93);
 }
 errors++;
 }
-if(errors === _errs104){
-if((typeof data31 == "number") && (isFinite(data31))){
-if(data31 > 65535 || isNaN(data31)){
-const err94 = {instancePath:instancePath+"/rank",schemaPath:"#/oneOf/2/properties/rank/maximum",keyword:"maximum",params:{comparison: "<=", limit: 65535},message:"must be <= 65535"};
+else {
+if(data32 < 0 || isNaN(data32)){
+const err94 = {instancePath:instancePath+"/place",schemaPath:"#/oneOf/2/properties/place/anyOf/0/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"};
 if(vErrors === null){
 vErrors = [err94];
 }
@@ -1697,9 +1700,14 @@ vErrors.push(err94);
 }
 errors++;
 }
-else {
-if(data31 < 0 || isNaN(data31)){
-const err95 = {instancePath:instancePath+"/rank",schemaPath:"#/oneOf/2/properties/rank/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"};
+}
+}
+}
+var _valid7 = _errs104 === errors;
+valid14 = valid14 || _valid7;
+const _errs106 = errors;
+if(data32 !== null){
+const err95 = {instancePath:instancePath+"/place",schemaPath:"#/oneOf/2/properties/place/anyOf/1/type",keyword:"type",params:{type: "null"},message:"must be null"};
 if(vErrors === null){
 vErrors = [err95];
 }
@@ -1708,20 +1716,10 @@ vErrors.push(err95);
 }
 errors++;
 }
-}
-}
-}
-var valid14 = _errs104 === errors;
-}
-else {
-var valid14 = true;
-}
-if(valid14){
-if(data.masters !== undefined && func0.call(data, "masters")){
-let data32 = data.masters;
-const _errs106 = errors;
-if(!(((typeof data32 == "number") && (!(data32 % 1) && !isNaN(data32))) && (isFinite(data32)))){
-const err96 = {instancePath:instancePath+"/masters",schemaPath:"#/oneOf/2/properties/masters/type",keyword:"type",params:{type: "integer"},message:"must be integer"};
+var _valid7 = _errs106 === errors;
+valid14 = valid14 || _valid7;
+if(!valid14){
+const err96 = {instancePath:instancePath+"/place",schemaPath:"#/oneOf/2/properties/place/anyOf",keyword:"anyOf",params:{},message:"must match a schema in anyOf"};
 if(vErrors === null){
 vErrors = [err96];
 }
@@ -1730,10 +1728,29 @@ vErrors.push(err96);
 }
 errors++;
 }
-if(errors === _errs106){
-if((typeof data32 == "number") && (isFinite(data32))){
-if(data32 > 9007199254740991 || isNaN(data32)){
-const err97 = {instancePath:instancePath+"/masters",schemaPath:"#/oneOf/2/properties/masters/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"};
+else {
+errors = _errs103;
+if(vErrors !== null){
+if(_errs103){
+vErrors.length = _errs103;
+}
+else {
+vErrors = null;
+}
+}
+}
+var valid13 = _errs102 === errors;
+}
+else {
+var valid13 = true;
+}
+}
+}
+}
+}
+}
+else {
+const err97 = {instancePath,schemaPath:"#/oneOf/2/type",keyword:"type",params:{type: "object"},message:"must be object"};
 if(vErrors === null){
 vErrors = [err97];
 }
@@ -1742,457 +1759,8 @@ vErrors.push(err97);
 }
 errors++;
 }
-else {
-if(data32 < 0 || isNaN(data32)){
-const err98 = {instancePath:instancePath+"/masters",schemaPath:"#/oneOf/2/properties/masters/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"};
-if(vErrors === null){
-vErrors = [err98];
 }
-else {
-vErrors.push(err98);
-}
-errors++;
-}
-}
-}
-}
-var valid14 = _errs106 === errors;
-}
-else {
-var valid14 = true;
-}
-if(valid14){
-if(data.pending !== undefined && func0.call(data, "pending")){
-let data33 = data.pending;
-const _errs108 = errors;
-if(!(((typeof data33 == "number") && (!(data33 % 1) && !isNaN(data33))) && (isFinite(data33)))){
-const err99 = {instancePath:instancePath+"/pending",schemaPath:"#/oneOf/2/properties/pending/type",keyword:"type",params:{type: "integer"},message:"must be integer"};
-if(vErrors === null){
-vErrors = [err99];
-}
-else {
-vErrors.push(err99);
-}
-errors++;
-}
-if(errors === _errs108){
-if((typeof data33 == "number") && (isFinite(data33))){
-if(data33 > 9007199254740991 || isNaN(data33)){
-const err100 = {instancePath:instancePath+"/pending",schemaPath:"#/oneOf/2/properties/pending/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"};
-if(vErrors === null){
-vErrors = [err100];
-}
-else {
-vErrors.push(err100);
-}
-errors++;
-}
-else {
-if(data33 < 0 || isNaN(data33)){
-const err101 = {instancePath:instancePath+"/pending",schemaPath:"#/oneOf/2/properties/pending/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"};
-if(vErrors === null){
-vErrors = [err101];
-}
-else {
-vErrors.push(err101);
-}
-errors++;
-}
-}
-}
-}
-var valid14 = _errs108 === errors;
-}
-else {
-var valid14 = true;
-}
-if(valid14){
-if(data.running !== undefined && func0.call(data, "running")){
-let data34 = data.running;
-const _errs110 = errors;
-if(!(((typeof data34 == "number") && (!(data34 % 1) && !isNaN(data34))) && (isFinite(data34)))){
-const err102 = {instancePath:instancePath+"/running",schemaPath:"#/oneOf/2/properties/running/type",keyword:"type",params:{type: "integer"},message:"must be integer"};
-if(vErrors === null){
-vErrors = [err102];
-}
-else {
-vErrors.push(err102);
-}
-errors++;
-}
-if(errors === _errs110){
-if((typeof data34 == "number") && (isFinite(data34))){
-if(data34 > 9007199254740991 || isNaN(data34)){
-const err103 = {instancePath:instancePath+"/running",schemaPath:"#/oneOf/2/properties/running/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"};
-if(vErrors === null){
-vErrors = [err103];
-}
-else {
-vErrors.push(err103);
-}
-errors++;
-}
-else {
-if(data34 < 0 || isNaN(data34)){
-const err104 = {instancePath:instancePath+"/running",schemaPath:"#/oneOf/2/properties/running/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"};
-if(vErrors === null){
-vErrors = [err104];
-}
-else {
-vErrors.push(err104);
-}
-errors++;
-}
-}
-}
-}
-var valid14 = _errs110 === errors;
-}
-else {
-var valid14 = true;
-}
-if(valid14){
-if(data.done !== undefined && func0.call(data, "done")){
-let data35 = data.done;
-const _errs112 = errors;
-if(!(((typeof data35 == "number") && (!(data35 % 1) && !isNaN(data35))) && (isFinite(data35)))){
-const err105 = {instancePath:instancePath+"/done",schemaPath:"#/oneOf/2/properties/done/type",keyword:"type",params:{type: "integer"},message:"must be integer"};
-if(vErrors === null){
-vErrors = [err105];
-}
-else {
-vErrors.push(err105);
-}
-errors++;
-}
-if(errors === _errs112){
-if((typeof data35 == "number") && (isFinite(data35))){
-if(data35 > 9007199254740991 || isNaN(data35)){
-const err106 = {instancePath:instancePath+"/done",schemaPath:"#/oneOf/2/properties/done/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"};
-if(vErrors === null){
-vErrors = [err106];
-}
-else {
-vErrors.push(err106);
-}
-errors++;
-}
-else {
-if(data35 < 0 || isNaN(data35)){
-const err107 = {instancePath:instancePath+"/done",schemaPath:"#/oneOf/2/properties/done/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"};
-if(vErrors === null){
-vErrors = [err107];
-}
-else {
-vErrors.push(err107);
-}
-errors++;
-}
-}
-}
-}
-var valid14 = _errs112 === errors;
-}
-else {
-var valid14 = true;
-}
-if(valid14){
-if(data.failed !== undefined && func0.call(data, "failed")){
-let data36 = data.failed;
-const _errs114 = errors;
-if(!(((typeof data36 == "number") && (!(data36 % 1) && !isNaN(data36))) && (isFinite(data36)))){
-const err108 = {instancePath:instancePath+"/failed",schemaPath:"#/oneOf/2/properties/failed/type",keyword:"type",params:{type: "integer"},message:"must be integer"};
-if(vErrors === null){
-vErrors = [err108];
-}
-else {
-vErrors.push(err108);
-}
-errors++;
-}
-if(errors === _errs114){
-if((typeof data36 == "number") && (isFinite(data36))){
-if(data36 > 9007199254740991 || isNaN(data36)){
-const err109 = {instancePath:instancePath+"/failed",schemaPath:"#/oneOf/2/properties/failed/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"};
-if(vErrors === null){
-vErrors = [err109];
-}
-else {
-vErrors.push(err109);
-}
-errors++;
-}
-else {
-if(data36 < 0 || isNaN(data36)){
-const err110 = {instancePath:instancePath+"/failed",schemaPath:"#/oneOf/2/properties/failed/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"};
-if(vErrors === null){
-vErrors = [err110];
-}
-else {
-vErrors.push(err110);
-}
-errors++;
-}
-}
-}
-}
-var valid14 = _errs114 === errors;
-}
-else {
-var valid14 = true;
-}
-if(valid14){
-if(data.workers !== undefined && func0.call(data, "workers")){
-let data37 = data.workers;
-const _errs116 = errors;
-if(!(((typeof data37 == "number") && (!(data37 % 1) && !isNaN(data37))) && (isFinite(data37)))){
-const err111 = {instancePath:instancePath+"/workers",schemaPath:"#/oneOf/2/properties/workers/type",keyword:"type",params:{type: "integer"},message:"must be integer"};
-if(vErrors === null){
-vErrors = [err111];
-}
-else {
-vErrors.push(err111);
-}
-errors++;
-}
-if(errors === _errs116){
-if((typeof data37 == "number") && (isFinite(data37))){
-if(data37 > 9007199254740991 || isNaN(data37)){
-const err112 = {instancePath:instancePath+"/workers",schemaPath:"#/oneOf/2/properties/workers/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"};
-if(vErrors === null){
-vErrors = [err112];
-}
-else {
-vErrors.push(err112);
-}
-errors++;
-}
-else {
-if(data37 < 0 || isNaN(data37)){
-const err113 = {instancePath:instancePath+"/workers",schemaPath:"#/oneOf/2/properties/workers/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"};
-if(vErrors === null){
-vErrors = [err113];
-}
-else {
-vErrors.push(err113);
-}
-errors++;
-}
-}
-}
-}
-var valid14 = _errs116 === errors;
-}
-else {
-var valid14 = true;
-}
-if(valid14){
-if(data.busy !== undefined && func0.call(data, "busy")){
-let data38 = data.busy;
-const _errs118 = errors;
-if(!(((typeof data38 == "number") && (!(data38 % 1) && !isNaN(data38))) && (isFinite(data38)))){
-const err114 = {instancePath:instancePath+"/busy",schemaPath:"#/oneOf/2/properties/busy/type",keyword:"type",params:{type: "integer"},message:"must be integer"};
-if(vErrors === null){
-vErrors = [err114];
-}
-else {
-vErrors.push(err114);
-}
-errors++;
-}
-if(errors === _errs118){
-if((typeof data38 == "number") && (isFinite(data38))){
-if(data38 > 9007199254740991 || isNaN(data38)){
-const err115 = {instancePath:instancePath+"/busy",schemaPath:"#/oneOf/2/properties/busy/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"};
-if(vErrors === null){
-vErrors = [err115];
-}
-else {
-vErrors.push(err115);
-}
-errors++;
-}
-else {
-if(data38 < 0 || isNaN(data38)){
-const err116 = {instancePath:instancePath+"/busy",schemaPath:"#/oneOf/2/properties/busy/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"};
-if(vErrors === null){
-vErrors = [err116];
-}
-else {
-vErrors.push(err116);
-}
-errors++;
-}
-}
-}
-}
-var valid14 = _errs118 === errors;
-}
-else {
-var valid14 = true;
-}
-if(valid14){
-if(data.failures !== undefined && func0.call(data, "failures")){
-let data39 = data.failures;
-const _errs120 = errors;
-if(!(((typeof data39 == "number") && (!(data39 % 1) && !isNaN(data39))) && (isFinite(data39)))){
-const err117 = {instancePath:instancePath+"/failures",schemaPath:"#/oneOf/2/properties/failures/type",keyword:"type",params:{type: "integer"},message:"must be integer"};
-if(vErrors === null){
-vErrors = [err117];
-}
-else {
-vErrors.push(err117);
-}
-errors++;
-}
-if(errors === _errs120){
-if((typeof data39 == "number") && (isFinite(data39))){
-if(data39 > 9007199254740991 || isNaN(data39)){
-const err118 = {instancePath:instancePath+"/failures",schemaPath:"#/oneOf/2/properties/failures/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"};
-if(vErrors === null){
-vErrors = [err118];
-}
-else {
-vErrors.push(err118);
-}
-errors++;
-}
-else {
-if(data39 < 0 || isNaN(data39)){
-const err119 = {instancePath:instancePath+"/failures",schemaPath:"#/oneOf/2/properties/failures/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"};
-if(vErrors === null){
-vErrors = [err119];
-}
-else {
-vErrors.push(err119);
-}
-errors++;
-}
-}
-}
-}
-var valid14 = _errs120 === errors;
-}
-else {
-var valid14 = true;
-}
-if(valid14){
-if(data.commandMs !== undefined && func0.call(data, "commandMs")){
-let data40 = data.commandMs;
-const _errs122 = errors;
-if(!(((typeof data40 == "number") && (!(data40 % 1) && !isNaN(data40))) && (isFinite(data40)))){
-const err120 = {instancePath:instancePath+"/commandMs",schemaPath:"#/oneOf/2/properties/commandMs/type",keyword:"type",params:{type: "integer"},message:"must be integer"};
-if(vErrors === null){
-vErrors = [err120];
-}
-else {
-vErrors.push(err120);
-}
-errors++;
-}
-if(errors === _errs122){
-if((typeof data40 == "number") && (isFinite(data40))){
-if(data40 > 9007199254740991 || isNaN(data40)){
-const err121 = {instancePath:instancePath+"/commandMs",schemaPath:"#/oneOf/2/properties/commandMs/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"};
-if(vErrors === null){
-vErrors = [err121];
-}
-else {
-vErrors.push(err121);
-}
-errors++;
-}
-else {
-if(data40 < 0 || isNaN(data40)){
-const err122 = {instancePath:instancePath+"/commandMs",schemaPath:"#/oneOf/2/properties/commandMs/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"};
-if(vErrors === null){
-vErrors = [err122];
-}
-else {
-vErrors.push(err122);
-}
-errors++;
-}
-}
-}
-}
-var valid14 = _errs122 === errors;
-}
-else {
-var valid14 = true;
-}
-if(valid14){
-if(data.provedAt !== undefined && func0.call(data, "provedAt")){
-let data41 = data.provedAt;
-const _errs124 = errors;
-if(!(((typeof data41 == "number") && (!(data41 % 1) && !isNaN(data41))) && (isFinite(data41)))){
-const err123 = {instancePath:instancePath+"/provedAt",schemaPath:"#/oneOf/2/properties/provedAt/type",keyword:"type",params:{type: "integer"},message:"must be integer"};
-if(vErrors === null){
-vErrors = [err123];
-}
-else {
-vErrors.push(err123);
-}
-errors++;
-}
-if(errors === _errs124){
-if((typeof data41 == "number") && (isFinite(data41))){
-if(data41 > 9007199254740991 || isNaN(data41)){
-const err124 = {instancePath:instancePath+"/provedAt",schemaPath:"#/oneOf/2/properties/provedAt/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"};
-if(vErrors === null){
-vErrors = [err124];
-}
-else {
-vErrors.push(err124);
-}
-errors++;
-}
-else {
-if(data41 < 0 || isNaN(data41)){
-const err125 = {instancePath:instancePath+"/provedAt",schemaPath:"#/oneOf/2/properties/provedAt/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"};
-if(vErrors === null){
-vErrors = [err125];
-}
-else {
-vErrors.push(err125);
-}
-errors++;
-}
-}
-}
-}
-var valid14 = _errs124 === errors;
-}
-else {
-var valid14 = true;
-}
-}
-}
-}
-}
-}
-}
-}
-}
-}
-}
-}
-}
-}
-}
-}
-else {
-const err126 = {instancePath,schemaPath:"#/oneOf/2/type",keyword:"type",params:{type: "object"},message:"must be object"};
-if(vErrors === null){
-vErrors = [err126];
-}
-else {
-vErrors.push(err126);
-}
-errors++;
-}
-}
-var _valid0 = _errs97 === errors;
+var _valid0 = _errs95 === errors;
 if(_valid0 && valid0){
 valid0 = false;
 passing0 = [passing0, 2];
@@ -2205,12 +1773,437 @@ if(props2 !== true){
 props2 = true;
 }
 }
-const _errs126 = errors;
-if(errors === _errs126){
+const _errs108 = errors;
+if(errors === _errs108){
 if(data && typeof data == "object" && !Array.isArray(data)){
 let missing7;
-if(((((data.schema === undefined) || (!(func0.call(data, "schema")))) && (missing7 = "schema")) || (((data.kind === undefined) || (!(func0.call(data, "kind")))) && (missing7 = "kind"))) || (((data.lost === undefined) || (!(func0.call(data, "lost")))) && (missing7 = "lost"))){
-const err127 = {instancePath,schemaPath:"#/oneOf/3/required",keyword:"required",params:{missingProperty: missing7},message:"must have required property '"+missing7+"'"};
+if(((((((((((((((data.schema === undefined) || (!(func0.call(data, "schema")))) && (missing7 = "schema")) || (((data.kind === undefined) || (!(func0.call(data, "kind")))) && (missing7 = "kind"))) || (((data.rank === undefined) || (!(func0.call(data, "rank")))) && (missing7 = "rank"))) || (((data.masters === undefined) || (!(func0.call(data, "masters")))) && (missing7 = "masters"))) || (((data.pending === undefined) || (!(func0.call(data, "pending")))) && (missing7 = "pending"))) || (((data.running === undefined) || (!(func0.call(data, "running")))) && (missing7 = "running"))) || (((data.done === undefined) || (!(func0.call(data, "done")))) && (missing7 = "done"))) || (((data.failed === undefined) || (!(func0.call(data, "failed")))) && (missing7 = "failed"))) || (((data.workers === undefined) || (!(func0.call(data, "workers")))) && (missing7 = "workers"))) || (((data.busy === undefined) || (!(func0.call(data, "busy")))) && (missing7 = "busy"))) || (((data.failures === undefined) || (!(func0.call(data, "failures")))) && (missing7 = "failures"))) || (((data.commandMs === undefined) || (!(func0.call(data, "commandMs")))) && (missing7 = "commandMs"))) || (((data.provedAt === undefined) || (!(func0.call(data, "provedAt")))) && (missing7 = "provedAt"))){
+const err98 = {instancePath,schemaPath:"#/oneOf/3/required",keyword:"required",params:{missingProperty: missing7},message:"must have required property '"+missing7+"'"};
+if(vErrors === null){
+vErrors = [err98];
+}
+else {
+vErrors.push(err98);
+}
+errors++;
+}
+else {
+const _errs110 = errors;
+for(const key7 of Object.keys(data)){
+if(!(func0.call(schema31.oneOf[3].properties, key7))){
+const err99 = {instancePath,schemaPath:"#/oneOf/3/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key7},message:"must NOT have additional properties"};
+if(vErrors === null){
+vErrors = [err99];
+}
+else {
+vErrors.push(err99);
+}
+errors++;
+break;
+}
+}
+if(_errs110 === errors){
+if(data.schema !== undefined && func0.call(data, "schema")){
+let data33 = data.schema;
+const _errs111 = errors;
+if(typeof data33 !== "string"){
+const err100 = {instancePath:instancePath+"/schema",schemaPath:"#/oneOf/3/properties/schema/type",keyword:"type",params:{type: "string"},message:"must be string"};
+if(vErrors === null){
+vErrors = [err100];
+}
+else {
+vErrors.push(err100);
+}
+errors++;
+}
+if("flockstep-told-v1" !== data33){
+const err101 = {instancePath:instancePath+"/schema",schemaPath:"#/oneOf/3/properties/schema/const",keyword:"const",params:{allowedValue: "flockstep-told-v1"},message:"must be equal to constant"};
+if(vErrors === null){
+vErrors = [err101];
+}
+else {
+vErrors.push(err101);
+}
+errors++;
+}
+var valid15 = _errs111 === errors;
+}
+else {
+var valid15 = true;
+}
+if(valid15){
+if(data.kind !== undefined && func0.call(data, "kind")){
+let data34 = data.kind;
+const _errs113 = errors;
+if(typeof data34 !== "string"){
+const err102 = {instancePath:instancePath+"/kind",schemaPath:"#/oneOf/3/properties/kind/type",keyword:"type",params:{type: "string"},message:"must be string"};
+if(vErrors === null){
+vErrors = [err102];
+}
+else {
+vErrors.push(err102);
+}
+errors++;
+}
+if("figures" !== data34){
+const err103 = {instancePath:instancePath+"/kind",schemaPath:"#/oneOf/3/properties/kind/const",keyword:"const",params:{allowedValue: "figures"},message:"must be equal to constant"};
+if(vErrors === null){
+vErrors = [err103];
+}
+else {
+vErrors.push(err103);
+}
+errors++;
+}
+var valid15 = _errs113 === errors;
+}
+else {
+var valid15 = true;
+}
+if(valid15){
+if(data.rank !== undefined && func0.call(data, "rank")){
+let data35 = data.rank;
+const _errs115 = errors;
+if(!(((typeof data35 == "number") && (!(data35 % 1) && !isNaN(data35))) && (isFinite(data35)))){
+const err104 = {instancePath:instancePath+"/rank",schemaPath:"#/oneOf/3/properties/rank/type",keyword:"type",params:{type: "integer"},message:"must be integer"};
+if(vErrors === null){
+vErrors = [err104];
+}
+else {
+vErrors.push(err104);
+}
+errors++;
+}
+if(errors === _errs115){
+if((typeof data35 == "number") && (isFinite(data35))){
+if(data35 > 65535 || isNaN(data35)){
+const err105 = {instancePath:instancePath+"/rank",schemaPath:"#/oneOf/3/properties/rank/maximum",keyword:"maximum",params:{comparison: "<=", limit: 65535},message:"must be <= 65535"};
+if(vErrors === null){
+vErrors = [err105];
+}
+else {
+vErrors.push(err105);
+}
+errors++;
+}
+else {
+if(data35 < 0 || isNaN(data35)){
+const err106 = {instancePath:instancePath+"/rank",schemaPath:"#/oneOf/3/properties/rank/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"};
+if(vErrors === null){
+vErrors = [err106];
+}
+else {
+vErrors.push(err106);
+}
+errors++;
+}
+}
+}
+}
+var valid15 = _errs115 === errors;
+}
+else {
+var valid15 = true;
+}
+if(valid15){
+if(data.masters !== undefined && func0.call(data, "masters")){
+let data36 = data.masters;
+const _errs117 = errors;
+if(!(((typeof data36 == "number") && (!(data36 % 1) && !isNaN(data36))) && (isFinite(data36)))){
+const err107 = {instancePath:instancePath+"/masters",schemaPath:"#/oneOf/3/properties/masters/type",keyword:"type",params:{type: "integer"},message:"must be integer"};
+if(vErrors === null){
+vErrors = [err107];
+}
+else {
+vErrors.push(err107);
+}
+errors++;
+}
+if(errors === _errs117){
+if((typeof data36 == "number") && (isFinite(data36))){
+if(data36 > 9007199254740991 || isNaN(data36)){
+const err108 = {instancePath:instancePath+"/masters",schemaPath:"#/oneOf/3/properties/masters/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"};
+if(vErrors === null){
+vErrors = [err108];
+}
+else {
+vErrors.push(err108);
+}
+errors++;
+}
+else {
+if(data36 < 0 || isNaN(data36)){
+const err109 = {instancePath:instancePath+"/masters",schemaPath:"#/oneOf/3/properties/masters/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"};
+if(vErrors === null){
+vErrors = [err109];
+}
+else {
+vErrors.push(err109);
+}
+errors++;
+}
+}
+}
+}
+var valid15 = _errs117 === errors;
+}
+else {
+var valid15 = true;
+}
+if(valid15){
+if(data.pending !== undefined && func0.call(data, "pending")){
+let data37 = data.pending;
+const _errs119 = errors;
+if(!(((typeof data37 == "number") && (!(data37 % 1) && !isNaN(data37))) && (isFinite(data37)))){
+const err110 = {instancePath:instancePath+"/pending",schemaPath:"#/oneOf/3/properties/pending/type",keyword:"type",params:{type: "integer"},message:"must be integer"};
+if(vErrors === null){
+vErrors = [err110];
+}
+else {
+vErrors.push(err110);
+}
+errors++;
+}
+if(errors === _errs119){
+if((typeof data37 == "number") && (isFinite(data37))){
+if(data37 > 9007199254740991 || isNaN(data37)){
+const err111 = {instancePath:instancePath+"/pending",schemaPath:"#/oneOf/3/properties/pending/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"};
+if(vErrors === null){
+vErrors = [err111];
+}
+else {
+vErrors.push(err111);
+}
+errors++;
+}
+else {
+if(data37 < 0 || isNaN(data37)){
+const err112 = {instancePath:instancePath+"/pending",schemaPath:"#/oneOf/3/properties/pending/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"};
+if(vErrors === null){
+vErrors = [err112];
+}
+else {
+vErrors.push(err112);
+}
+errors++;
+}
+}
+}
+}
+var valid15 = _errs119 === errors;
+}
+else {
+var valid15 = true;
+}
+if(valid15){
+if(data.running !== undefined && func0.call(data, "running")){
+let data38 = data.running;
+const _errs121 = errors;
+if(!(((typeof data38 == "number") && (!(data38 % 1) && !isNaN(data38))) && (isFinite(data38)))){
+const err113 = {instancePath:instancePath+"/running",schemaPath:"#/oneOf/3/properties/running/type",keyword:"type",params:{type: "integer"},message:"must be integer"};
+if(vErrors === null){
+vErrors = [err113];
+}
+else {
+vErrors.push(err113);
+}
+errors++;
+}
+if(errors === _errs121){
+if((typeof data38 == "number") && (isFinite(data38))){
+if(data38 > 9007199254740991 || isNaN(data38)){
+const err114 = {instancePath:instancePath+"/running",schemaPath:"#/oneOf/3/properties/running/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"};
+if(vErrors === null){
+vErrors = [err114];
+}
+else {
+vErrors.push(err114);
+}
+errors++;
+}
+else {
+if(data38 < 0 || isNaN(data38)){
+const err115 = {instancePath:instancePath+"/running",schemaPath:"#/oneOf/3/properties/running/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"};
+if(vErrors === null){
+vErrors = [err115];
+}
+else {
+vErrors.push(err115);
+}
+errors++;
+}
+}
+}
+}
+var valid15 = _errs121 === errors;
+}
+else {
+var valid15 = true;
+}
+if(valid15){
+if(data.done !== undefined && func0.call(data, "done")){
+let data39 = data.done;
+const _errs123 = errors;
+if(!(((typeof data39 == "number") && (!(data39 % 1) && !isNaN(data39))) && (isFinite(data39)))){
+const err116 = {instancePath:instancePath+"/done",schemaPath:"#/oneOf/3/properties/done/type",keyword:"type",params:{type: "integer"},message:"must be integer"};
+if(vErrors === null){
+vErrors = [err116];
+}
+else {
+vErrors.push(err116);
+}
+errors++;
+}
+if(errors === _errs123){
+if((typeof data39 == "number") && (isFinite(data39))){
+if(data39 > 9007199254740991 || isNaN(data39)){
+const err117 = {instancePath:instancePath+"/done",schemaPath:"#/oneOf/3/properties/done/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"};
+if(vErrors === null){
+vErrors = [err117];
+}
+else {
+vErrors.push(err117);
+}
+errors++;
+}
+else {
+if(data39 < 0 || isNaN(data39)){
+const err118 = {instancePath:instancePath+"/done",schemaPath:"#/oneOf/3/properties/done/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"};
+if(vErrors === null){
+vErrors = [err118];
+}
+else {
+vErrors.push(err118);
+}
+errors++;
+}
+}
+}
+}
+var valid15 = _errs123 === errors;
+}
+else {
+var valid15 = true;
+}
+if(valid15){
+if(data.failed !== undefined && func0.call(data, "failed")){
+let data40 = data.failed;
+const _errs125 = errors;
+if(!(((typeof data40 == "number") && (!(data40 % 1) && !isNaN(data40))) && (isFinite(data40)))){
+const err119 = {instancePath:instancePath+"/failed",schemaPath:"#/oneOf/3/properties/failed/type",keyword:"type",params:{type: "integer"},message:"must be integer"};
+if(vErrors === null){
+vErrors = [err119];
+}
+else {
+vErrors.push(err119);
+}
+errors++;
+}
+if(errors === _errs125){
+if((typeof data40 == "number") && (isFinite(data40))){
+if(data40 > 9007199254740991 || isNaN(data40)){
+const err120 = {instancePath:instancePath+"/failed",schemaPath:"#/oneOf/3/properties/failed/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"};
+if(vErrors === null){
+vErrors = [err120];
+}
+else {
+vErrors.push(err120);
+}
+errors++;
+}
+else {
+if(data40 < 0 || isNaN(data40)){
+const err121 = {instancePath:instancePath+"/failed",schemaPath:"#/oneOf/3/properties/failed/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"};
+if(vErrors === null){
+vErrors = [err121];
+}
+else {
+vErrors.push(err121);
+}
+errors++;
+}
+}
+}
+}
+var valid15 = _errs125 === errors;
+}
+else {
+var valid15 = true;
+}
+if(valid15){
+if(data.workers !== undefined && func0.call(data, "workers")){
+let data41 = data.workers;
+const _errs127 = errors;
+if(!(((typeof data41 == "number") && (!(data41 % 1) && !isNaN(data41))) && (isFinite(data41)))){
+const err122 = {instancePath:instancePath+"/workers",schemaPath:"#/oneOf/3/properties/workers/type",keyword:"type",params:{type: "integer"},message:"must be integer"};
+if(vErrors === null){
+vErrors = [err122];
+}
+else {
+vErrors.push(err122);
+}
+errors++;
+}
+if(errors === _errs127){
+if((typeof data41 == "number") && (isFinite(data41))){
+if(data41 > 9007199254740991 || isNaN(data41)){
+const err123 = {instancePath:instancePath+"/workers",schemaPath:"#/oneOf/3/properties/workers/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"};
+if(vErrors === null){
+vErrors = [err123];
+}
+else {
+vErrors.push(err123);
+}
+errors++;
+}
+else {
+if(data41 < 0 || isNaN(data41)){
+const err124 = {instancePath:instancePath+"/workers",schemaPath:"#/oneOf/3/properties/workers/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"};
+if(vErrors === null){
+vErrors = [err124];
+}
+else {
+vErrors.push(err124);
+}
+errors++;
+}
+}
+}
+}
+var valid15 = _errs127 === errors;
+}
+else {
+var valid15 = true;
+}
+if(valid15){
+if(data.busy !== undefined && func0.call(data, "busy")){
+let data42 = data.busy;
+const _errs129 = errors;
+if(!(((typeof data42 == "number") && (!(data42 % 1) && !isNaN(data42))) && (isFinite(data42)))){
+const err125 = {instancePath:instancePath+"/busy",schemaPath:"#/oneOf/3/properties/busy/type",keyword:"type",params:{type: "integer"},message:"must be integer"};
+if(vErrors === null){
+vErrors = [err125];
+}
+else {
+vErrors.push(err125);
+}
+errors++;
+}
+if(errors === _errs129){
+if((typeof data42 == "number") && (isFinite(data42))){
+if(data42 > 9007199254740991 || isNaN(data42)){
+const err126 = {instancePath:instancePath+"/busy",schemaPath:"#/oneOf/3/properties/busy/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"};
+if(vErrors === null){
+vErrors = [err126];
+}
+else {
+vErrors.push(err126);
+}
+errors++;
+}
+else {
+if(data42 < 0 || isNaN(data42)){
+const err127 = {instancePath:instancePath+"/busy",schemaPath:"#/oneOf/3/properties/busy/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"};
 if(vErrors === null){
 vErrors = [err127];
 }
@@ -2219,11 +2212,20 @@ vErrors.push(err127);
 }
 errors++;
 }
+}
+}
+}
+var valid15 = _errs129 === errors;
+}
 else {
-const _errs128 = errors;
-for(const key7 of Object.keys(data)){
-if(!(((key7 === "schema") || (key7 === "kind")) || (key7 === "lost"))){
-const err128 = {instancePath,schemaPath:"#/oneOf/3/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key7},message:"must NOT have additional properties"};
+var valid15 = true;
+}
+if(valid15){
+if(data.failures !== undefined && func0.call(data, "failures")){
+let data43 = data.failures;
+const _errs131 = errors;
+if(!(((typeof data43 == "number") && (!(data43 % 1) && !isNaN(data43))) && (isFinite(data43)))){
+const err128 = {instancePath:instancePath+"/failures",schemaPath:"#/oneOf/3/properties/failures/type",keyword:"type",params:{type: "integer"},message:"must be integer"};
 if(vErrors === null){
 vErrors = [err128];
 }
@@ -2231,15 +2233,11 @@ else {
 vErrors.push(err128);
 }
 errors++;
-break;
 }
-}
-if(_errs128 === errors){
-if(data.schema !== undefined && func0.call(data, "schema")){
-let data42 = data.schema;
-const _errs129 = errors;
-if(typeof data42 !== "string"){
-const err129 = {instancePath:instancePath+"/schema",schemaPath:"#/oneOf/3/properties/schema/type",keyword:"type",params:{type: "string"},message:"must be string"};
+if(errors === _errs131){
+if((typeof data43 == "number") && (isFinite(data43))){
+if(data43 > 9007199254740991 || isNaN(data43)){
+const err129 = {instancePath:instancePath+"/failures",schemaPath:"#/oneOf/3/properties/failures/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"};
 if(vErrors === null){
 vErrors = [err129];
 }
@@ -2248,8 +2246,9 @@ vErrors.push(err129);
 }
 errors++;
 }
-if("flockstep-told-v1" !== data42){
-const err130 = {instancePath:instancePath+"/schema",schemaPath:"#/oneOf/3/properties/schema/const",keyword:"const",params:{allowedValue: "flockstep-told-v1"},message:"must be equal to constant"};
+else {
+if(data43 < 0 || isNaN(data43)){
+const err130 = {instancePath:instancePath+"/failures",schemaPath:"#/oneOf/3/properties/failures/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"};
 if(vErrors === null){
 vErrors = [err130];
 }
@@ -2258,17 +2257,20 @@ vErrors.push(err130);
 }
 errors++;
 }
-var valid15 = _errs129 === errors;
+}
+}
+}
+var valid15 = _errs131 === errors;
 }
 else {
 var valid15 = true;
 }
 if(valid15){
-if(data.kind !== undefined && func0.call(data, "kind")){
-let data43 = data.kind;
-const _errs131 = errors;
-if(typeof data43 !== "string"){
-const err131 = {instancePath:instancePath+"/kind",schemaPath:"#/oneOf/3/properties/kind/type",keyword:"type",params:{type: "string"},message:"must be string"};
+if(data.commandMs !== undefined && func0.call(data, "commandMs")){
+let data44 = data.commandMs;
+const _errs133 = errors;
+if(!(((typeof data44 == "number") && (!(data44 % 1) && !isNaN(data44))) && (isFinite(data44)))){
+const err131 = {instancePath:instancePath+"/commandMs",schemaPath:"#/oneOf/3/properties/commandMs/type",keyword:"type",params:{type: "integer"},message:"must be integer"};
 if(vErrors === null){
 vErrors = [err131];
 }
@@ -2277,8 +2279,10 @@ vErrors.push(err131);
 }
 errors++;
 }
-if("alone" !== data43){
-const err132 = {instancePath:instancePath+"/kind",schemaPath:"#/oneOf/3/properties/kind/const",keyword:"const",params:{allowedValue: "alone"},message:"must be equal to constant"};
+if(errors === _errs133){
+if((typeof data44 == "number") && (isFinite(data44))){
+if(data44 > 9007199254740991 || isNaN(data44)){
+const err132 = {instancePath:instancePath+"/commandMs",schemaPath:"#/oneOf/3/properties/commandMs/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"};
 if(vErrors === null){
 vErrors = [err132];
 }
@@ -2287,19 +2291,9 @@ vErrors.push(err132);
 }
 errors++;
 }
-var valid15 = _errs131 === errors;
-}
 else {
-var valid15 = true;
-}
-if(valid15){
-if(data.lost !== undefined && func0.call(data, "lost")){
-let data44 = data.lost;
-const _errs133 = errors;
-if(errors === _errs133){
-if(typeof data44 === "string"){
-if(!pattern5.test(data44)){
-const err133 = {instancePath:instancePath+"/lost",schemaPath:"#/oneOf/3/properties/lost/pattern",keyword:"pattern",params:{pattern: "^[^\\u0000]{0,4096}$"},message:"must match pattern \""+"^[^\\u0000]{0,4096}$"+"\""};
+if(data44 < 0 || isNaN(data44)){
+const err133 = {instancePath:instancePath+"/commandMs",schemaPath:"#/oneOf/3/properties/commandMs/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"};
 if(vErrors === null){
 vErrors = [err133];
 }
@@ -2309,8 +2303,19 @@ vErrors.push(err133);
 errors++;
 }
 }
+}
+}
+var valid15 = _errs133 === errors;
+}
 else {
-const err134 = {instancePath:instancePath+"/lost",schemaPath:"#/oneOf/3/properties/lost/type",keyword:"type",params:{type: "string"},message:"must be string"};
+var valid15 = true;
+}
+if(valid15){
+if(data.provedAt !== undefined && func0.call(data, "provedAt")){
+let data45 = data.provedAt;
+const _errs135 = errors;
+if(!(((typeof data45 == "number") && (!(data45 % 1) && !isNaN(data45))) && (isFinite(data45)))){
+const err134 = {instancePath:instancePath+"/provedAt",schemaPath:"#/oneOf/3/properties/provedAt/type",keyword:"type",params:{type: "integer"},message:"must be integer"};
 if(vErrors === null){
 vErrors = [err134];
 }
@@ -2319,8 +2324,33 @@ vErrors.push(err134);
 }
 errors++;
 }
+if(errors === _errs135){
+if((typeof data45 == "number") && (isFinite(data45))){
+if(data45 > 9007199254740991 || isNaN(data45)){
+const err135 = {instancePath:instancePath+"/provedAt",schemaPath:"#/oneOf/3/properties/provedAt/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"};
+if(vErrors === null){
+vErrors = [err135];
 }
-var valid15 = _errs133 === errors;
+else {
+vErrors.push(err135);
+}
+errors++;
+}
+else {
+if(data45 < 0 || isNaN(data45)){
+const err136 = {instancePath:instancePath+"/provedAt",schemaPath:"#/oneOf/3/properties/provedAt/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"};
+if(vErrors === null){
+vErrors = [err136];
+}
+else {
+vErrors.push(err136);
+}
+errors++;
+}
+}
+}
+}
+var valid15 = _errs135 === errors;
 }
 else {
 var valid15 = true;
@@ -2330,18 +2360,28 @@ var valid15 = true;
 }
 }
 }
-else {
-const err135 = {instancePath,schemaPath:"#/oneOf/3/type",keyword:"type",params:{type: "object"},message:"must be object"};
-if(vErrors === null){
-vErrors = [err135];
+}
+}
+}
+}
+}
+}
+}
+}
+}
 }
 else {
-vErrors.push(err135);
+const err137 = {instancePath,schemaPath:"#/oneOf/3/type",keyword:"type",params:{type: "object"},message:"must be object"};
+if(vErrors === null){
+vErrors = [err137];
+}
+else {
+vErrors.push(err137);
 }
 errors++;
 }
 }
-var _valid0 = _errs126 === errors;
+var _valid0 = _errs108 === errors;
 if(_valid0 && valid0){
 valid0 = false;
 passing0 = [passing0, 3];
@@ -2354,16 +2394,166 @@ if(props2 !== true){
 props2 = true;
 }
 }
+const _errs137 = errors;
+if(errors === _errs137){
+if(data && typeof data == "object" && !Array.isArray(data)){
+let missing8;
+if(((((data.schema === undefined) || (!(func0.call(data, "schema")))) && (missing8 = "schema")) || (((data.kind === undefined) || (!(func0.call(data, "kind")))) && (missing8 = "kind"))) || (((data.lost === undefined) || (!(func0.call(data, "lost")))) && (missing8 = "lost"))){
+const err138 = {instancePath,schemaPath:"#/oneOf/4/required",keyword:"required",params:{missingProperty: missing8},message:"must have required property '"+missing8+"'"};
+if(vErrors === null){
+vErrors = [err138];
+}
+else {
+vErrors.push(err138);
+}
+errors++;
+}
+else {
+const _errs139 = errors;
+for(const key8 of Object.keys(data)){
+if(!(((key8 === "schema") || (key8 === "kind")) || (key8 === "lost"))){
+const err139 = {instancePath,schemaPath:"#/oneOf/4/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key8},message:"must NOT have additional properties"};
+if(vErrors === null){
+vErrors = [err139];
+}
+else {
+vErrors.push(err139);
+}
+errors++;
+break;
+}
+}
+if(_errs139 === errors){
+if(data.schema !== undefined && func0.call(data, "schema")){
+let data46 = data.schema;
+const _errs140 = errors;
+if(typeof data46 !== "string"){
+const err140 = {instancePath:instancePath+"/schema",schemaPath:"#/oneOf/4/properties/schema/type",keyword:"type",params:{type: "string"},message:"must be string"};
+if(vErrors === null){
+vErrors = [err140];
+}
+else {
+vErrors.push(err140);
+}
+errors++;
+}
+if("flockstep-told-v1" !== data46){
+const err141 = {instancePath:instancePath+"/schema",schemaPath:"#/oneOf/4/properties/schema/const",keyword:"const",params:{allowedValue: "flockstep-told-v1"},message:"must be equal to constant"};
+if(vErrors === null){
+vErrors = [err141];
+}
+else {
+vErrors.push(err141);
+}
+errors++;
+}
+var valid16 = _errs140 === errors;
+}
+else {
+var valid16 = true;
+}
+if(valid16){
+if(data.kind !== undefined && func0.call(data, "kind")){
+let data47 = data.kind;
+const _errs142 = errors;
+if(typeof data47 !== "string"){
+const err142 = {instancePath:instancePath+"/kind",schemaPath:"#/oneOf/4/properties/kind/type",keyword:"type",params:{type: "string"},message:"must be string"};
+if(vErrors === null){
+vErrors = [err142];
+}
+else {
+vErrors.push(err142);
+}
+errors++;
+}
+if("alone" !== data47){
+const err143 = {instancePath:instancePath+"/kind",schemaPath:"#/oneOf/4/properties/kind/const",keyword:"const",params:{allowedValue: "alone"},message:"must be equal to constant"};
+if(vErrors === null){
+vErrors = [err143];
+}
+else {
+vErrors.push(err143);
+}
+errors++;
+}
+var valid16 = _errs142 === errors;
+}
+else {
+var valid16 = true;
+}
+if(valid16){
+if(data.lost !== undefined && func0.call(data, "lost")){
+let data48 = data.lost;
+const _errs144 = errors;
+if(errors === _errs144){
+if(typeof data48 === "string"){
+if(!pattern5.test(data48)){
+const err144 = {instancePath:instancePath+"/lost",schemaPath:"#/oneOf/4/properties/lost/pattern",keyword:"pattern",params:{pattern: "^[^\\u0000]{0,4096}$"},message:"must match pattern \""+"^[^\\u0000]{0,4096}$"+"\""};
+if(vErrors === null){
+vErrors = [err144];
+}
+else {
+vErrors.push(err144);
+}
+errors++;
+}
+}
+else {
+const err145 = {instancePath:instancePath+"/lost",schemaPath:"#/oneOf/4/properties/lost/type",keyword:"type",params:{type: "string"},message:"must be string"};
+if(vErrors === null){
+vErrors = [err145];
+}
+else {
+vErrors.push(err145);
+}
+errors++;
+}
+}
+var valid16 = _errs144 === errors;
+}
+else {
+var valid16 = true;
+}
+}
+}
+}
+}
+}
+else {
+const err146 = {instancePath,schemaPath:"#/oneOf/4/type",keyword:"type",params:{type: "object"},message:"must be object"};
+if(vErrors === null){
+vErrors = [err146];
+}
+else {
+vErrors.push(err146);
+}
+errors++;
+}
+}
+var _valid0 = _errs137 === errors;
+if(_valid0 && valid0){
+valid0 = false;
+passing0 = [passing0, 4];
+}
+else {
+if(_valid0){
+valid0 = true;
+passing0 = 4;
+if(props2 !== true){
+props2 = true;
+}
+}
+}
 }
 }
 }
 if(!valid0){
-const err136 = {instancePath,schemaPath:"#/oneOf",keyword:"oneOf",params:{passingSchemas: passing0},message:"must match exactly one schema in oneOf"};
+const err147 = {instancePath,schemaPath:"#/oneOf",keyword:"oneOf",params:{passingSchemas: passing0},message:"must match exactly one schema in oneOf"};
 if(vErrors === null){
-vErrors = [err136];
+vErrors = [err147];
 }
 else {
-vErrors.push(err136);
+vErrors.push(err147);
 }
 errors++;
 validate20.errors = vErrors;

@@ -1,0 +1,110 @@
+/**
+ * Writes the files that a user has asked for: standard output, the job log, metrics, reports and exports.
+ *
+ * Guarantee: a promise of this module resolves only if every byte was written and the file system has
+ * reported no error at `fsync` or `close`, which is where NFS reports a full quota. A failure is thrown as
+ * the error of the system call, so that the caller can name the file as the user did (`storeError`).
+ * Not guaranteed: that the name of a new file survives a power loss; directories are not synced.
+ */
+import { randomBytes } from 'node:crypto';
+import { close, fstat, fsync, ftruncate, open, write } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { promisify } from 'node:util';
+import { errnoOf } from '../errors.ts';
+import { renameOver, unlinkQuietly } from './durable.ts';
+import { closeQuietly } from './read.ts';
+
+const closeAsync = promisify(close);
+const fstatAsync = promisify(fstat);
+const fsyncAsync = promisify(fsync);
+const ftruncateAsync = promisify(ftruncate);
+const openAsync = promisify(open);
+const writeAsync = promisify(write);
+
+const RETRY_MS = 10;
+
+/** Whether the reader of a pipe or socket has gone away, as `head` does. That is no failure. */
+export const isClosedPipe = (error: unknown): boolean =>
+  ['EPIPE', 'ECONNRESET'].includes(errnoOf(error) ?? '');
+
+/** Continues after a short write, since only the next call reports why it was short. */
+export const writeAll = async (descriptor: number, bytes: Uint8Array): Promise<void> => {
+  for (let start = 0; start < bytes.length;)
+    try {
+      start += (await writeAsync(descriptor, bytes, start)).bytesWritten;
+    } catch (error) {
+      if (errnoOf(error) !== 'EAGAIN') throw error;
+      await sleep(RETRY_MS);
+    }
+};
+
+/** Accepts a pipe, a device or a file system that has no `fsync`. */
+export const syncData = async (descriptor: number): Promise<void> => {
+  try {
+    await fsyncAsync(descriptor);
+  } catch (error) {
+    if (!['EINVAL', 'ENOTSUP', 'ENOSYS'].includes(errnoOf(error) ?? '')) throw error;
+  }
+};
+
+/** Opens a file, lets `use` write to it, and closes it in any case. */
+const withFile = async (
+  path: string,
+  flags: string,
+  use: (descriptor: number) => Promise<void>,
+): Promise<void> => {
+  const descriptor = await openAsync(path, flags);
+  try {
+    await use(descriptor);
+  } catch (error) {
+    closeQuietly(descriptor);
+    throw error;
+  }
+  await closeAsync(descriptor);
+};
+
+/** Syncs a file that another call has written, such as a copy. */
+export const syncFile = (path: string): Promise<void> => withFile(path, 'r', syncData);
+
+/** Gives `path` the file that `make` creates under a temporary name; after a failure `path` is as before. */
+export const replaceBy = async (
+  path: string,
+  make: (temporary: string) => Promise<void>,
+): Promise<void> => {
+  const temporary = join(dirname(path), `.${randomBytes(8).toString('hex')}.part`);
+  try {
+    await make(temporary);
+    await renameOver(temporary, path).catch((error: Error) => Promise.reject(error.cause as Error));
+  } finally {
+    // Also after success: rename does nothing if both names are links to one file.
+    await unlinkQuietly(temporary);
+  }
+};
+
+/** Readers find either the previous file or all of `bytes`. */
+export const replaceFile = (path: string, bytes: Uint8Array): Promise<void> =>
+  replaceBy(path, (temporary) =>
+    withFile(temporary, 'wx', async (descriptor) => {
+      await writeAll(descriptor, bytes);
+      if (bytes.length > 0) await syncData(descriptor);
+    }),
+  );
+
+/**
+ * Appends `lines` to a regular file, after `header` if it is empty. After a failure the file is cut back to
+ * its previous size, so that it does not end in half a line. The caller must be the only writer.
+ */
+export const appendLines = (path: string, header: string, lines: string): Promise<void> =>
+  withFile(path, 'a', async (descriptor) => {
+    const { size } = await fstatAsync(descriptor);
+    const text = size === 0 ? header + lines : lines;
+    if (text === '') return;
+    try {
+      await writeAll(descriptor, Buffer.from(text));
+      await syncData(descriptor);
+    } catch (error) {
+      await ftruncateAsync(descriptor, size).catch(() => undefined);
+      throw error;
+    }
+  });

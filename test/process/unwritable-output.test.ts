@@ -1,0 +1,221 @@
+/** Output that cannot be written, or only in part, ends every command with one line and a non-zero status. */
+import assert from 'node:assert/strict';
+import { existsSync, readdirSync, readFileSync, statSync, truncateSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { test, type TestContext } from 'node:test';
+import { COMMANDS } from '../../src/cli/table.ts';
+import { buildShim, shimMissing } from '../../src/testing/faults/shim.ts';
+import { flockstep, makeGround, reportIn, type Ended, type Ground } from './cli-helpers.ts';
+import { isLong } from '../support/long.ts';
+
+/** Far above the size of any file of a small job. */
+const LIMIT_KIB = 16 * 1024;
+const LIMIT_BYTES = LIMIT_KIB * 1024;
+const LIMITED = `ulimit -f ${LIMIT_KIB}`;
+const TO_FULL_DEVICE = 'exec >/dev/full';
+
+const ECHO = ['--quiet', '--', 'echo', '{}', ':::', 'a', 'b'];
+const ALONE = ['--size', '1', '--rank', '0'];
+
+/** By command, words that make it print. They run beside the finished job `out`. */
+const PRINTING: Readonly<Record<string, readonly string[]>> = {
+  run: ['--output', 'new-run', '--print', ...ECHO],
+  master: ['--output', 'new-master', ...ALONE, '--print', ...ECHO],
+  agent: ['--output', 'new-agent', ...ALONE, '--quiet'],
+  qualify: ['--dir', 'new-qualify', ...ALONE, '--quiet', '--json'],
+  doctor: ['.'],
+  explain: ['75'],
+  completion: ['bash'],
+  logs: ['out', 'a'],
+  results: ['out'],
+  report: ['out', '-o', '-'],
+  verify: ['out'],
+  inspect: ['out/.flockstep/views/1.json'],
+  status: ['out'],
+  top: ['out'],
+  why: ['out'],
+  leases: ['list', 'out'],
+  gc: ['out'],
+};
+
+const plainLines = COMMANDS.map(({ name }) => [name, ...(PRINTING[name] ?? [])]);
+const jsonLines = COMMANDS.filter(({ flags }) => flags.includes('json')).map(({ name }) => [
+  name,
+  '--json',
+  ...(PRINTING[name] ?? []).filter((word) => word !== '--print' && word !== '--json'),
+]);
+const otherLines = [
+  ['--version'],
+  ['--help'],
+  ['help', 'run'],
+  ['run', '--dry-run', ...ECHO],
+  ['run', '--output', 'new-masters', '--masters', '2', '--print', '--keep-order', ...ECHO],
+  ['results', 'out', '--csv'],
+];
+
+const groundWithJob = async (
+  t: TestContext,
+  command: readonly string[] = ECHO,
+): Promise<Ground> => {
+  const ground = makeGround(t, 0);
+  const run = await flockstep(t, ['run', '--output', 'out', ...command], { cwd: ground.path })
+    .ended;
+  assert.equal(run.status, 0, run.stderr);
+  return ground;
+};
+
+/** A sparse file that is `room` bytes short of the size limit. */
+const nearlyFull = (ground: Ground, name: string, room: number): string => {
+  const path = join(ground.path, name);
+  writeFileSync(path, '');
+  truncateSync(path, LIMIT_BYTES - room);
+  return path;
+};
+
+const assertOneLine = ({ status, stderr }: Ended, exitCode: number, cause: string): void => {
+  assert.match(stderr, new RegExp(`^flockstep: [^\\n]*${cause}[^\\n]*\\[E_[A-Z_]+\\]\\n$`));
+  assert.equal(status, exitCode);
+};
+
+/** Standard input stays open, so that `agent` has to end because its answer cannot be written. */
+const runPrinting = (
+  t: TestContext,
+  words: readonly string[],
+  { cwd, before }: { readonly cwd: string; readonly before: string },
+): Promise<Ended> => {
+  const { child, ended } = flockstep(t, words, {
+    cwd,
+    before: `rm -rf new-*; mkdir -p new-master/.flockstep new-agent new-qualify; ${before}`,
+    stdin: null,
+  });
+  if (words[0] === 'agent') child.stdin?.write('{"type":"hello","v":1}\n');
+  return ended;
+};
+
+/** `qualify` describes its verdict on standard error in any case. */
+const withoutVerdict = (words: readonly string[], ended: Ended): Ended =>
+  words[0] === 'qualify'
+    ? { ...ended, stderr: ended.stderr.slice(ended.stderr.search(/^flockstep: write/m)) }
+    : ended;
+
+test('every command has a row in the table of this test', () => {
+  assert.deepEqual(Object.keys(PRINTING).toSorted(), COMMANDS.map(({ name }) => name).toSorted());
+});
+
+test('every command fails when its standard output is a full device', async (t) => {
+  const { path } = await groundWithJob(t);
+  for (const words of isLong ? [...jsonLines, ...plainLines, ...otherLines] : jsonLines)
+    await t.test(words.join(' '), async (each) => {
+      const ended = await runPrinting(each, words, { cwd: path, before: TO_FULL_DEVICE });
+      assertOneLine(withoutVerdict(words, ended), 75, 'write to standard output: ENOSPC');
+    });
+});
+
+test('every command fails when its standard output is cut by a short write', async (t) => {
+  const ground = await groundWithJob(t);
+  for (const words of [...plainLines, ...otherLines, ...(isLong ? jsonLines : [])])
+    await t.test(words.join(' '), async (each) => {
+      const file = nearlyFull(ground, 'stdout', 1);
+      const before = `${LIMITED}; exec >>stdout`;
+      const ended = await runPrinting(each, words, { cwd: ground.path, before });
+      assertOneLine(withoutVerdict(words, ended), 75, 'write to standard output: EFBIG');
+      assert.equal(statSync(file).size, LIMIT_BYTES);
+    });
+});
+
+test('a closed pipe is no failure, and neither is a remark that cannot be written', async (t) => {
+  const { path } = await groundWithJob(t);
+  const printing = ['run', '--output', 'piped', '--print', ...ECHO];
+  for (const words of [['--version'], ['results', 'out'], printing, printing]) {
+    const { child, ended } = flockstep(t, words, { cwd: path });
+    child.stdout?.destroy();
+    assert.deepEqual(await ended, { status: 0, stdout: '', stderr: '' });
+  }
+  const options = { cwd: path, before: 'exec 2>/dev/full' };
+  assert.equal((await flockstep(t, ['report', 'out'], options).ended).status, 0);
+});
+
+test('a run whose --print fails keeps its results, and the next run reports the gap', async (t) => {
+  for (const redirection of [TO_FULL_DEVICE, 'exec 2>/dev/full']) {
+    const ground = makeGround(t, 3);
+    const words = ['run', '--input', 'in', '--output', 'out', '--print', ground.quick];
+    const first = await flockstep(t, words, { cwd: ground.path, before: redirection }).ended;
+    assert.equal(first.status, 75);
+    if (redirection === TO_FULL_DEVICE)
+      assert.match(first.stderr, /all 3 items done \(.*, exit 75\)\n.*\n.*\[E_NO_SPACE\]\n$/);
+    const second = await flockstep(t, words, { cwd: ground.path }).ended;
+    assert.equal(second.status, 0);
+    assert.match(second.stderr, /^flockstep: warning: --print may have skipped items/m);
+    assert.equal(ground.executions().length, 3);
+  }
+});
+
+test('a job log that is cut ends in a whole line, and fails the run and its report', async (t) => {
+  const ground = makeGround(t, 0);
+  const log = nearlyFull(ground, 'log', 10);
+  const words = ['run', '--output', 'out', '--joblog', 'log', '--json', '--metrics', 'm', ...ECHO];
+  const ended = await flockstep(t, words, { cwd: ground.path, before: LIMITED }).ended;
+  assertOneLine(ended, 75, 'write to log: EFBIG');
+  assert.equal(statSync(log).size, LIMIT_BYTES - 10);
+  const { exitCode, error, published } = reportIn(ended);
+  assert.deepEqual([exitCode, error?.code, published], [75, 'E_NO_SPACE', 2]);
+  assert.match(readFileSync(join(ground.path, 'm'), 'utf8'), /^flockstep_exit_status\S* 75$/m);
+  const device = ['run', '--output', 'other', '--joblog', '/dev/full', ...ECHO];
+  const full = await flockstep(t, device, { cwd: ground.path }).ended;
+  assertOneLine(full, 75, 'write to /dev/full: ENOSPC');
+});
+
+test('an export or a report that is cut leaves no part of a file, and can be repeated', async (t) => {
+  const noisy = ['--quiet', '--', 'sh', '-c', 'head -c 3000 /dev/zero >&$1', 'sh', '{}', ':::'];
+  const { path } = await groundWithJob(t, [...noisy, '1', '2']);
+  const sizes = (): number[] =>
+    readdirSync(join(path, 'tree'), { recursive: true, encoding: 'utf8' })
+      .filter((name) => name !== '.flockstep-export')
+      .map((name) => statSync(join(path, 'tree', name)))
+      .filter((status) => status.isFile() && status.size > 0)
+      .map(({ size }) => size);
+  const limited = { cwd: path, before: 'ulimit -f 1' };
+  const words = ['results', 'out', '--export', 'tree'];
+  assertOneLine(await flockstep(t, words, limited).ended, 75, 'tree/1/stdout: EFBIG');
+  assert.deepEqual(sizes(), []);
+  assert.equal((await flockstep(t, words, { cwd: path }).ended).status, 0);
+  assert.deepEqual(sizes(), [3000, 3000]);
+
+  const before = readdirSync(path);
+  assertOneLine(await flockstep(t, ['report', 'out'], limited).ended, 75, 'report.html.*EFBIG');
+  assert.deepEqual(readdirSync(path), before);
+});
+
+test('an error that only fsync or close reports counts', { skip: shimMissing() }, async (t) => {
+  const { path } = await groundWithJob(t);
+  const shim = buildShim(path);
+  const running = ['run', '--output', 'new'];
+  const cases = [
+    { words: ['results', 'out'], struck: '/target$', before: 'exec >target' },
+    { words: [...running, '--print', ...ECHO], struck: '/target$', before: 'exec >target' },
+    { words: [...running, '--joblog', 'target', ...ECHO], struck: '/target$' },
+    { words: [...running, '--metrics', 'target', ...ECHO], struck: '.part$', absent: 'target' },
+    { words: ['report', 'out', '-o', 'target'], struck: '.part$', absent: 'target' },
+    {
+      words: ['results', 'out', '--export', 'target'],
+      struck: 'target/a/',
+      absent: 'target/a/stdout',
+    },
+  ];
+  for (const call of ['fsync', 'close'])
+    for (const { words, struck, before = ':', absent } of cases.filter(
+      (each) => isLong || call === 'fsync' || each.words[0] !== 'run',
+    ))
+      await t.test(`${call}: ${words.join(' ')}`, async (each) => {
+        shim.set([`${call} lost EIO * ${struck} cli/main.js`]);
+        const { environment } = shim;
+        const options = { cwd: path, environment, before: `rm -rf new target; ${before}` };
+        assertOneLine(await flockstep(each, words, options).ended, 69, 'EIO');
+        if (absent !== undefined) assert.ok(!existsSync(join(path, absent)));
+      });
+  shim.set(['mkdir fail EDQUOT * unmade']);
+  const options = { cwd: path, environment: shim.environment };
+  const unmade = await flockstep(t, ['results', 'out', '--export', 'unmade'], options).ended;
+  assertOneLine(unmade, 75, 'unmade: EDQUOT');
+});
