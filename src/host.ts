@@ -50,11 +50,13 @@ import {
   runQualification as runWholeQualification,
   type QualificationOutcome,
 } from './runtime/qualification.ts';
+import { sourceCatalog } from './runtime/source-catalog.ts';
 import { loadSchemaCompiler } from './schema/compile.ts';
 import type { WorkerPool } from './ports/workers.ts';
 import { checkCommand } from './workers/command.ts';
 import { SpareHost } from './workers/host-process.ts';
 import type { Devices } from './workers/devices.ts';
+import { programsOf } from './workers/programs.ts';
 import { EquippedPool } from './workers/equipped-pool.ts';
 
 export interface HostOptions {
@@ -291,7 +293,11 @@ export const openHost = async (
         },
         { job: epoch, command: options.command, ...host.equipment },
       ),
-    corpus: (epoch) => new RealCorpus({ ...corpus, epoch }),
+    corpus: (epoch) => {
+      const catalog = sourceCatalog(ports, { epoch, incarnation: ports.incarnation });
+      return new RealCorpus({ ...corpus, epoch, catalog });
+    },
+    ...(pool === null ? { programs: () => programsOf(options.command) } : {}),
   };
 };
 

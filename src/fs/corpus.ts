@@ -16,6 +16,7 @@ import {
 } from '../protocol/limits.ts';
 import type {
   CorpusPort,
+  EnteredJob,
   OpenedContent,
   OpenedItem,
   OutputFile,
@@ -23,6 +24,7 @@ import type {
   ScanShare,
   SpooledStreams,
 } from '../ports/corpus.ts';
+import { catalogInMemory, type SourceCatalog } from '../ports/sources.ts';
 import { outputLayout } from '../protocol/output-layout.ts';
 import { Attempts } from './attempts.ts';
 import { GroupSync } from './group-sync.ts';
@@ -65,6 +67,8 @@ export interface CorpusOptions {
   readonly results?: 'files' | 'table';
   /** Where inputs are kept that the job has copied; left out: below its directory. */
   readonly store?: InputStore;
+  /** Where the job records its input directories and tables; left out: nowhere. */
+  readonly catalog?: SourceCatalog;
   /** What people should know of the inputs, a line each. */
   readonly remark?: (text: string) => void;
 }
@@ -73,6 +77,7 @@ export class RealCorpus implements CorpusPort {
   private readonly output: string;
   private readonly inputs: Inputs;
   private readonly values: Values | null;
+  private readonly catalog: SourceCatalog;
   private readonly attempts: Attempts;
   private readonly publication: Publication;
   private readonly kept: KeptContents;
@@ -82,10 +87,12 @@ export class RealCorpus implements CorpusPort {
     const bytesMax = options.itemBytesMax ?? ITEM_BYTES_MAX_DEFAULT;
     this.output = output;
     this.values = options.values ?? null;
+    this.catalog = options.catalog ?? catalogInMemory();
     this.inputs = new Inputs(
       {
         ...{ directory, output, bytesMax },
         sources: Array.isArray(input) ? input : [input],
+        catalog: this.catalog,
         watch: options.watch ?? false,
         patterns: options.patterns ?? { include: [], exclude: [] },
         isNull: options.isNull ?? false,
@@ -108,8 +115,16 @@ export class RealCorpus implements CorpusPort {
     this.kept = new KeptContents(output, bytesMax);
   }
 
+  namesInputs(): boolean {
+    return this.values !== null || !this.inputs.isEmpty;
+  }
+
+  enterJob(job: EnteredJob): void {
+    this.inputs.roots.job = job;
+  }
+
   scan(share: ScanShare): AsyncIterable<ScanEntry> {
-    return (this.values ?? this.inputs).scan(share);
+    return this.values?.scan(share, this.catalog) ?? this.inputs.scan(share);
   }
 
   sources(): string | null {

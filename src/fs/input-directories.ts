@@ -8,6 +8,7 @@ import { statSync, type Stats } from 'node:fs';
 import { basename, dirname } from 'node:path';
 import { FlockstepError, errnoOf, storeError } from '../errors.ts';
 import { outputLayout } from '../protocol/output-layout.ts';
+import type { InputRoots } from './input-roots.ts';
 import type { InputSelection } from './input-selection.ts';
 import type { InputSource } from './input-source.ts';
 import { isJobPlace } from './job-places.ts';
@@ -22,6 +23,8 @@ export interface ListedInput {
   readonly path: string | Buffer;
   readonly kind: WalkEntry['kind'];
   readonly errno?: string;
+  /** As FoundInput.origin. */
+  readonly origin: string;
 }
 
 export interface Listing {
@@ -72,8 +75,10 @@ export const checkInputDirectory = (path: string): void => {
 export const listedInput = (
   { path: root, prefix = '' }: DirectorySource,
   { name, path, kind, errno }: WalkEntry,
+  roots: InputRoots,
 ): ListedInput => ({
   ...{ name: prefix + name, path: path ?? `${root}/${name}`, kind },
+  origin: roots.originBelow(root, name),
   ...(errno === undefined ? {} : { errno }),
 });
 
@@ -81,11 +86,12 @@ export interface Choice {
   /** Asked for the path of a directory. */
   readonly mayEnter: (path: string) => boolean;
   readonly selection: InputSelection;
+  readonly roots: InputRoots;
 }
 
 export const listInputs = async (
   source: DirectorySource,
-  { mayEnter, selection }: Choice,
+  { mayEnter, selection, roots }: Choice,
 ): Promise<Listing> => {
   const { path: root, prefix = '' } = source;
   checkInputDirectory(root);
@@ -106,7 +112,11 @@ export const listInputs = async (
       return !isPlace;
     },
   });
-  return { entries: (entries ?? []).map((entry) => listedInput(source, entry)), hidden, places };
+  return {
+    entries: (entries ?? []).map((entry) => listedInput(source, entry, roots)),
+    hidden,
+    places,
+  };
 };
 
 /**

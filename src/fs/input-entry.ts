@@ -21,9 +21,14 @@ export const whyNotName = (name: string): string => {
 export const foundInput = (
   name: string,
   { sha256, bytes }: Pick<ContentFacts, 'sha256' | 'bytes'>,
-  { stored, place }: { readonly stored: boolean; readonly place?: number },
+  {
+    stored,
+    place,
+    origin,
+  }: { readonly stored: boolean; readonly place?: number; readonly origin?: string | undefined },
 ): FoundInput => ({
   ...{ name, id: sha256, bytes },
+  ...(origin === undefined ? {} : { origin }),
   ...(stored ? { stored } : {}),
   ...(place === undefined ? {} : { parameters: placeParameter(place) }),
   ...(isQueueEntry(name.slice(name.lastIndexOf('/') + 1)) ? { oncePerContent: true } : {}),

@@ -5,7 +5,7 @@
  * first file that is there: beside a list file, then from the working directory; as it is written, then
  * without blanks around it.
  */
-import { closeSync, constants, createReadStream, fstatSync, openSync } from 'node:fs';
+import { closeSync, constants, createReadStream, existsSync, fstatSync, openSync } from 'node:fs';
 import { isUtf8 } from 'node:buffer';
 import { Socket } from 'node:net';
 import { dirname, posix } from 'node:path';
@@ -69,13 +69,14 @@ export const basesOf = (source: ListSource): Base[] => {
 };
 
 /** A file that a line may mean; one character a byte. */
-interface Candidate {
+export interface Candidate {
   /** Absolute. */
   readonly path: string;
   /** As it is listed, after what comes before names of its list. */
   readonly listed: string;
 }
 
+const SLASH = 0x2f;
 const BLANKS = /^[ \t\r\n]+|[ \t\r\n]+$/g;
 const latin1 = (text: string): string => Buffer.from(text).toString('latin1');
 
@@ -106,6 +107,26 @@ export function* candidatesOf(line: Line, bases: readonly Base[]): Generator<Can
       };
   }
 }
+
+/** Relative lines that are tried to learn from where the paths of a list start. */
+const LINES_TRIED = 16;
+
+/**
+ * The bases that the first relative lines really use. Another base must not become a root, because it could be
+ * taken for one that has moved. The root directory always counts, for lines that lead anywhere else.
+ */
+export const basesUsed = (lines: Iterable<Line>, bases: readonly Base[]): string[] => {
+  const used = new Set(['/']);
+  let tried = 0;
+  for (const line of lines) {
+    if (isBlank(line) || line.bytes[0] === SLASH) continue;
+    const isThere = (base: Base): boolean =>
+      [...candidatesOf(line, [base])].some(({ path }) => existsSync(Buffer.from(path, 'latin1')));
+    used.add(bases.find(isThere)?.path ?? '/');
+    if (++tried === LINES_TRIED) break;
+  }
+  return [...used];
+};
 
 /** Bytes where the name does not lead there. */
 export const fileOf = ({ path, listed }: Candidate): { name: string; path: string | Buffer } => {

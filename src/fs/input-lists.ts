@@ -7,21 +7,23 @@
 import { isUtf8 } from 'node:buffer';
 import { posix } from 'node:path';
 import type { ScanEntry, ScanShare } from '../ports/corpus.ts';
-import { directoryContent } from '../protocol/item-key.ts';
 import { causeOf } from './input-causes.ts';
+import type { ListedInput } from './input-directories.ts';
 import { refusedInput, shortened, unreadable } from './input-entry.ts';
 import { linesOf, type Line } from './input-lines.ts';
 import {
   basesOf,
+  basesUsed,
   candidatesOf,
   fileOf,
   isBlank,
   readList,
   titleOf,
+  type Candidate,
   type ListSource,
 } from './input-list.ts';
 import type { InputOrder } from './input-order.ts';
-import type { InputReader } from './input-reader.ts';
+import { isDirectoryItem, type InputReader } from './input-reader.ts';
 import { turn } from './listing.ts';
 
 /** Read at once: copies share directory syncs. */
@@ -84,6 +86,9 @@ export class ListedInputs {
       const bases = basesOf(source);
       const { isNull } = this;
       const text = await readList(source, { isNull, ...(signal === undefined ? {} : { signal }) });
+      await this.reader.persist(() =>
+        this.reader.roots.nameBases(basesUsed(linesOf(text, isNull), bases)),
+      );
       const read = (entry: Entry): Promise<ScanEntry | null> =>
         this.readLine(entry, { ...scan, source, bases });
       let entries: Entry[] = [];
@@ -94,9 +99,9 @@ export class ListedInputs {
         const [first] = isBlank(line) ? [] : candidatesOf(line, bases);
         if (first === undefined || seen.has(first.path)) continue;
         seen.add(first.path);
-        const { name } = fileOf(first);
-        if (only?.(name) === false) continue;
-        entries.push({ line, name, place: order.next(name) });
+        const { name, origin } = this.fileOf(first);
+        if (only?.(name, origin) === false) continue;
+        entries.push({ line, name, place: order.next(name, origin) });
         if (entries.length < TOGETHER) continue;
         yield* present(await Promise.all(entries.map(read)));
         entries = [];
@@ -116,23 +121,30 @@ export class ListedInputs {
       const wasFirst = isFirst;
       isFirst = false;
       if (!isPossible(candidate.path)) continue;
-      const { name, path } = fileOf(candidate);
-      const found = await this.reader.read({ name, path, kind: 'file' }, { place, isListed: true });
+      const file = this.fileOf(candidate);
+      const { name, path, origin } = file;
+      const found = await this.reader.read(file, { place, isListed: true });
       if (found === null) continue;
       if (await this.isOfJob(found, path)) return null;
       if (wasFirst) return found;
       // Another line may have named it as it is spelled.
-      const isMet = seen.has(candidate.path) || (name !== written && share.only?.(name) === false);
+      const isMet =
+        seen.has(candidate.path) || (name !== written && share.only?.(name, origin) === false);
       seen.add(candidate.path);
       return isMet ? null : found;
     }
     return refusedInput(written, unreadable(whyNothing(line, { source, bases })));
   }
 
+  private fileOf(candidate: Candidate): ListedInput {
+    const { name, path } = fileOf(candidate);
+    return { name, path, kind: 'file', origin: this.reader.roots.originOf(path) ?? name };
+  }
+
   private async isOfJob(found: ScanEntry, path: string | Buffer): Promise<boolean> {
     if (found.kind !== 'input' || typeof path !== 'string') return false;
-    const { name, id } = found.input;
-    if (name === null || id !== directoryContent(name)) return false;
+    const { name } = found.input;
+    if (name === null || !isDirectoryItem(found.input)) return false;
     const isLeftOut = await this.reader.isOfJob(path);
     if (isLeftOut) this.reader.remark(`directory of a job left out: ${shortened(name)}`);
     return isLeftOut;

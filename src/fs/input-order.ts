@@ -17,10 +17,10 @@ export class InputOrder {
   }
 
   /** Asked for each input in the order of names or lines, also of other masters' shares. */
-  next(name: string): number {
+  next(name: string, origin?: string): number {
     const { count, has } = this.known;
     this.listed += 1;
-    if (count === 0 || has(name)) return this.listed;
+    if (count === 0 || has(name, origin)) return this.listed;
     this.later += 1;
     return count + this.later;
   }

@@ -6,11 +6,12 @@
  * and the copy ends in the name of the input. So are files whose names are no text.
  */
 import { lstatSync, statSync } from 'node:fs';
-import type { ScanEntry, ScanShare } from '../ports/corpus.ts';
+import type { FoundInput, ScanEntry, ScanShare } from '../ports/corpus.ts';
 import { directoryContent } from '../protocol/item-key.ts';
 import { hashFile } from './content.ts';
 import { notOurs, type ListedInput } from './input-directories.ts';
 import { foundInput, refusedInput, unreadable, whyNotName } from './input-entry.ts';
+import type { InputRoots } from './input-roots.ts';
 import type { InputStore } from './input-store.ts';
 import { isJobPlace } from './job-places.ts';
 import { listEntries } from './listing.ts';
@@ -46,14 +47,24 @@ export const isDirectoryAt = (path: string | Buffer): boolean => {
   }
 };
 
+/** Whether an item stands for a listed directory, under either rule of identity. */
+export const isDirectoryItem = ({
+  id,
+  name,
+  origin,
+}: Pick<FoundInput, 'id' | 'name' | 'origin'>): boolean =>
+  [name, origin].some((text) => typeof text === 'string' && id === directoryContent(text));
+
 export class InputReader {
   persist: NonNullable<ScanShare['persist']> = (step) => step();
   private readonly options: ReaderOptions;
   private readonly store: InputStore;
+  readonly roots: InputRoots;
   private device: bigint | undefined;
   private hasRemarked = false;
 
-  constructor(options: ReaderOptions, store: InputStore) {
+  constructor(options: ReaderOptions, store: InputStore, roots: InputRoots) {
+    this.roots = roots;
     this.options = options;
     this.store = store;
   }
@@ -64,7 +75,7 @@ export class InputReader {
 
   /** Null when it is not there. */
   async read(
-    { name, path, kind, errno }: ListedInput,
+    { name, path, kind, errno, origin }: ListedInput,
     { place, isListed = false, isWatched = false }: Reading = {},
   ): Promise<ScanEntry | null> {
     const refusal = whyNotName(name);
@@ -79,14 +90,14 @@ export class InputReader {
       ? await this.persist(() => this.store.add(path, isWatched ? null : name))
       : await hashFile(path, { maxBytes: this.options.bytesMax, follow: true });
     if (found.kind === 'absent') return null;
-    const about = { stored: isStored, ...(place === undefined ? {} : { place }) };
+    const about = { stored: isStored, origin, ...(place === undefined ? {} : { place }) };
     if (found.kind === 'content') return { kind: 'input', input: foundInput(name, found, about) };
     if (!isListed || found.kind !== 'not-a-file' || !isDirectoryAt(path))
       return refusedInput(name, found);
     if (path === '/') return refusedInput(name, unreadable('is the root of the file system'));
     if (typeof path !== 'string')
       return refusedInput(name, unreadable('is a directory whose name is not UTF-8: rename it'));
-    const facts = { sha256: directoryContent(name), bytes: 0 };
+    const facts = { sha256: directoryContent(this.roots.job.byName ? name : origin), bytes: 0 };
     return { kind: 'input', input: foundInput(name, facts, { ...about, stored: false }) };
   }
 

@@ -25,8 +25,10 @@ export class WatchedDirectories {
   private readonly cursors: { source: DirectorySource; cursor: InputCursor }[];
   private readonly hints: InputHints;
   private readonly selection: InputSelection;
+  private readonly roots: Choice['roots'];
 
-  constructor(sources: readonly DirectorySource[], { mayEnter, selection }: Choice) {
+  constructor(sources: readonly DirectorySource[], { mayEnter, selection, roots }: Choice) {
+    this.roots = roots;
     this.selection = selection;
     this.cursors = sources.map((source) => {
       checkInputDirectory(source.path);
@@ -63,7 +65,7 @@ export class WatchedDirectories {
         entry.kind === 'closed' || cursor.confirm(entry);
       for (const entry of await cursor.look(share))
         if (entry.kind === 'closed' || this.selection.admits(entry.name, false))
-          found.push({ ...listedInput(source, entry), isWhole: isWhole(entry) });
+          found.push({ ...listedInput(source, entry, this.roots), isWhole: isWhole(entry) });
     }
     return found;
   }

@@ -1,7 +1,7 @@
 /**
  * Inputs on real file systems: found in directories and lists, and opened when their turn comes.
  *
- * Inputs of a directory stay where they are and are known by relative name; each execution checks
+ * Inputs of a directory stay where they are and are found again by their origin (input-origins.ts); each execution checks
  * that the content is still the one that was imported. A symbolic link in it is followed when it
  * leads to a regular file, and refused otherwise (a linked directory could lead anywhere, also into
  * a circle). Hidden names and what jobs of flockstep have written are left out.
@@ -20,9 +20,9 @@ import type {
   ScanEntry,
   ScanShare,
 } from '../ports/corpus.ts';
+import type { SourceCatalog } from '../ports/sources.ts';
 import { FlockstepError } from '../errors.ts';
 import { rankOfName } from '../protocol/input-share.ts';
-import { directoryContent } from '../protocol/item-key.ts';
 import { hashFile } from './content.ts';
 import {
   listInputs,
@@ -36,7 +36,8 @@ import { foundInput, refusedInput, shortened, whyNotName } from './input-entry.t
 import type { ListSource } from './input-list.ts';
 import { ListedInputs } from './input-lists.ts';
 import { InputOrder } from './input-order.ts';
-import { InputReader, isDirectoryAt, type ReaderOptions } from './input-reader.ts';
+import { InputReader, isDirectoryAt, isDirectoryItem, type ReaderOptions } from './input-reader.ts';
+import { InputRoots } from './input-roots.ts';
 import { InputSelection, type Patterns } from './input-selection.ts';
 import { sourcesOf, type InputSource } from './input-source.ts';
 import type { InputStore } from './input-store.ts';
@@ -45,6 +46,7 @@ import { turn } from './listing.ts';
 
 export interface InputsOptions extends ReaderOptions {
   readonly sources: readonly InputSource[];
+  readonly catalog: SourceCatalog;
   readonly watch: boolean;
   readonly patterns: Patterns;
   /** Lines of lists end with NUL. */
@@ -68,6 +70,7 @@ const isList = (source: InputSource): source is ListSource =>
   source.kind !== 'directory' && source.kind !== 'none';
 
 export class Inputs {
+  readonly roots: InputRoots;
   private readonly options: InputsOptions;
   private readonly store: InputStore;
   private readonly reader: InputReader;
@@ -82,7 +85,11 @@ export class Inputs {
     this.options = options;
     this.store = store;
     this.directories = options.sources.filter(isDirectory);
-    this.reader = new InputReader(options, store);
+    this.roots = new InputRoots({
+      ...options,
+      directories: this.directories.map(({ path }) => path),
+    });
+    this.reader = new InputReader(options, store, this.roots);
     this.lists = new ListedInputs(options.sources.filter(isList), options.isNull, this.reader);
   }
 
@@ -90,6 +97,7 @@ export class Inputs {
     const isFirstLook = share.only === undefined;
     this.reader.persist = share.persist ?? ((step) => step());
     if (isFirstLook) this.share = { rank: share.rank, size: share.size };
+    if (this.directories.length > 0) await this.reader.persist(() => this.roots.ready());
     for await (const entry of this.look(share)) {
       if (entry.kind === 'refused') {
         if (!isFirstLook && !this.isNews(entry.name)) continue;
@@ -112,25 +120,60 @@ export class Inputs {
     );
   }
 
-  async open({ id, name, stored }: OpenedItem): Promise<OpenedContent> {
-    if (name === null || stored === true || (this.directories.length === 0 && this.lists.isEmpty))
-      return this.store.open(id, name);
-    const isDirectory = id === directoryContent(name);
+  get isEmpty(): boolean {
+    return this.directories.length === 0 && this.lists.isEmpty;
+  }
+
+  async open(item: OpenedItem): Promise<OpenedContent> {
+    const { id, name, stored, origin } = item;
+    if (name === null || stored === true) return this.store.open(id, name);
+    if (origin !== undefined) return this.openByOrigin({ ...item, name, origin });
+    if (this.isEmpty) return this.store.open(id, name);
     const places = this.placesOf(name);
+    // A run before may have named it in a list.
+    const found = await this.openAmong({ ...item, name }, places, resolve(name));
+    // An earlier release did not say where it has put an item.
+    const isStored = !('path' in found) && stored === undefined && (await this.store.has(id, null));
+    return isStored ? this.store.open(id, name) : found;
+  }
+
+  private async openByOrigin(
+    item: OpenedItem & { name: string; origin: string },
+  ): Promise<OpenedContent> {
+    const { name, origin } = item;
+    const located = await this.roots.locate(origin);
+    if (located === 'unknown') return { unseen: `the directory of ${shortened(name)}` };
+    // The command gets the path as it was spelled, where that leads to the same file.
+    const spelled = this.placesOf(name).filter((path) => this.roots.originOf(path) === origin);
+    const places = located === 'gone' || spelled.length > 0 ? spelled : [located.path];
+    const found = await this.openAmong(item, places);
+    if (!('missing' in found) || (located !== 'gone' && located.isOwn)) return found;
+    // Only one master reads a list, so the others have not recorded where their copies of its files are.
+    const listed = await this.openAmong(item, this.lists.placesOf(name));
+    return 'path' in listed
+      ? listed
+      : { ...found, isOfOthers: !this.isEmpty && this.lists.isEmpty };
+  }
+
+  /** Another content counts as the input's new one only at `places`. */
+  private async openAmong(
+    item: OpenedItem & { name: string },
+    places: readonly string[],
+    ...elsewhere: readonly string[]
+  ): Promise<OpenedContent> {
+    const { id, name, origin } = item;
+    const isDirectory = isDirectoryItem(item);
     let changed: FoundInput | null = null;
     let why = 'does not exist';
-    // A run before may have named it in a list.
-    for (const path of new Set([...places, resolve(name)])) {
+    for (const path of new Set([...places, ...elsewhere])) {
       if (isDirectory && isDirectoryAt(path)) return { path };
       if (isDirectory) continue;
       const found = await hashFile(path, { maxBytes: this.options.bytesMax, follow: true });
       if (found.kind === 'content' && found.sha256 === id) return { path };
       if (!places.includes(path)) continue;
-      if (found.kind === 'content') changed ??= foundInput(name, found, { stored: false });
+      if (found.kind === 'content') changed ??= foundInput(name, found, { stored: false, origin });
       else if (found.kind !== 'absent') why = found.text;
     }
-    // An earlier release did not say where it has put an item.
-    if (stored === undefined && (await this.store.has(id, null))) return this.store.open(id, name);
     if (changed !== null) return { changed };
     const where = places.length > 1 ? ` (looked for ${places.map(shortened).join(' and ')})` : '';
     return { missing: `input ${shortened(name)} ${why}${where}` };
@@ -165,7 +208,11 @@ export class Inputs {
     const selection = await InputSelection.of(this.options.patterns);
     const listings: Listing[] = [];
     for (const source of this.directories)
-      listings.push(await this.reader.persist(() => listInputs(source, { mayEnter, selection })));
+      listings.push(
+        await this.reader.persist(() =>
+          listInputs(source, { mayEnter, selection, roots: this.roots }),
+        ),
+      );
     if (share.rank === 0 && share.only === undefined) {
       if (selection.leavesNone && sources.length === this.directories.length && !share.known?.count)
         throw new FlockstepError('E_USAGE', selection.whyNone);
@@ -188,16 +235,16 @@ export class Inputs {
         if (seen.has(path)) continue;
         seen.add(path);
       }
-      share.listed?.(input.name);
+      share.listed?.(listedAs(input));
       if (!isWanted(input, share)) continue;
-      const place = order.next(input.name);
+      const place = order.next(input.name, input.origin);
       if (!this.isOwn(input.name, share)) continue;
       effort += NAMES_PER_READ;
       const scanned = await this.reader.read(input, { place });
       if (scanned === null) absent.push({ input, place });
       else yield scanned;
     }
-    for (const { input } of absent) share.listed?.(input.name);
+    for (const { input } of absent) share.listed?.(listedAs(input));
     const still = new Set(await stillListed(absent.map(({ input }) => input)));
     for (const { input, place } of absent)
       if (still.has(input))
@@ -212,6 +259,7 @@ export class Inputs {
     const watched = new WatchedDirectories(this.directories, {
       mayEnter: notOurs(directory, output),
       selection: await InputSelection.of(patterns),
+      roots: this.roots,
     });
     let hasLists = !this.lists.isEmpty;
     try {
@@ -266,10 +314,13 @@ export class Inputs {
   }
 }
 
+/** The name decides the share and the origin the item, so two listings are equal only if both agree. */
+const listedAs = ({ name, origin }: ListedInput): string => `${name}\0${origin}`;
+
 /** Whether the one who looks wants an input that would be taken. */
-const isWanted = ({ name, kind }: ListedInput, { only }: ScanShare): boolean =>
+const isWanted = ({ name, kind, origin }: ListedInput, { only }: ScanShare): boolean =>
   only === undefined ||
   kind === 'closed' ||
   kind === 'other' ||
   whyNotName(name) !== '' ||
-  only(name);
+  only(name, origin);

@@ -2,15 +2,18 @@
  * Items that are made of values instead of files: lines, rows of a table, combinations. Root adds
  * them; the ledger then holds the values themselves.
  *
- * Guarantee: equal values are the same item in each run, wherever they stand; names are unique.
+ * Guarantee: equal values are the same item in each run, wherever they stand and in whichever order a table
+ * has its columns; names are unique.
  */
-import type { FoundInput, ScanEntry, ScanShare } from '../ports/corpus.ts';
+import type { ScanEntry, ScanShare } from '../ports/corpus.ts';
+import { catalogInMemory, type SourceCatalog } from '../ports/sources.ts';
 import type { Parameters } from '../protocol/lease.ts';
 import { PLACE, digestOfValues, isTakenVariable } from '../protocol/values.ts';
 import { refusedInput, unreadable } from './input-entry.ts';
 import { InputOrder } from './input-order.ts';
 import { sourcesOf } from './input-source.ts';
 import { turn } from './listing.ts';
+import { recordColumns } from './values-columns.ts';
 import { NOTHING, filesOf, load, shownAs, type Loaded, type ValuesSpec } from './values-load.ts';
 import { isRegular, wellFormed } from './values-text.ts';
 
@@ -63,13 +66,14 @@ export class Values {
     if (filesOf(this.spec).every(isRegular)) await this.load();
   }
 
-  async *scan(share: ScanShare): AsyncIterable<ScanEntry> {
+  async *scan(share: ScanShare, catalog = catalogInMemory()): AsyncIterable<ScanEntry> {
     await this.list(share);
     if (share.rank !== 0) return;
     const { columns, entries, isDistinct, remarks } = await this.load(share.signal);
     if (!this.hasRemarked)
       for (const text of [...remarks, ...this.taken(columns)]) this.remark(text);
     this.hasRemarked = true;
+    const columnOrder = await this.columnOrder(columns, share, catalog);
     const names = new Names();
     const order = new InputOrder(share);
     let looked = 0;
@@ -84,11 +88,17 @@ export class Values {
         if (isNews) yield refusedInput(name, unreadable(entry.why));
         continue;
       }
-      const text = entry.values.join(' ');
+      const values = columnOrder.map((at) => ({
+        name: columns[at] as string,
+        value: entry.values[at] as string,
+      }));
+      const text = values.map(({ value }) => value).join(' ');
       const name = isDistinct && text.length <= NAME_CHARACTERS_MAX ? text : names.next(text);
       const place = order.next(name);
       if (share.only?.(name) === false) continue;
-      yield { kind: 'input', input: inputOf(entry.values, { name, text, place, columns }) };
+      const parameters = parametersOf(entry.values, columns, place);
+      const bytes = Buffer.byteLength(text);
+      yield { kind: 'input', input: { name, id: digestOfValues(values), bytes, parameters } };
     }
     // All are items by now: none is looked for again, and there may be many.
     if (share.size === 1) this.loaded = Promise.resolve(NOTHING);
@@ -97,6 +107,18 @@ export class Values {
   sources(): string | null {
     const files = filesOf(this.spec);
     return files.includes('-') ? null : sourcesOf(files, this.spec);
+  }
+
+  /** The order in which the values of an entry make its name and its digest. */
+  private async columnOrder(
+    columns: readonly string[],
+    { persist = (step) => step() }: ScanShare,
+    catalog: SourceCatalog,
+  ): Promise<readonly number[]> {
+    if (this.spec.kind !== 'table' || columns.length === 0) return [...columns.keys()];
+    const { order, remark } = await persist(() => recordColumns(catalog, columns));
+    if (remark !== null) this.remark(remark);
+    return order;
   }
 
   private async list({ listed, signal }: ScanShare): Promise<void> {
@@ -124,14 +146,11 @@ export class Values {
   }
 }
 
-const inputOf = (
+const parametersOf = (
   values: readonly string[],
-  about: { name: string; text: string; place: number; columns: readonly string[] },
-): FoundInput => {
-  const parameters: Parameters = [
-    { name: PLACE, value: String(about.place) },
-    ...values.map((value, at) => ({ name: about.columns[at] as string, value })),
-  ];
-  const { name, text } = about;
-  return { name, id: digestOfValues(parameters), bytes: Buffer.byteLength(text), parameters };
-};
+  columns: readonly string[],
+  place: number,
+): Parameters => [
+  { name: PLACE, value: String(place) },
+  ...values.map((value, at) => ({ name: columns[at] as string, value })),
+];

@@ -15,6 +15,8 @@ export interface FoundInput {
    * Path relative to the input directory, '/'-separated; of a list what was listed. Null without a name.
    */
   readonly name: string | null;
+  /** Which file it is, however its path is spelled (fs/input-origins.ts); left out: its name says so. */
+  readonly origin?: string;
   /** SHA-256 of the content. */
   readonly id: string;
   readonly bytes: number;
@@ -54,7 +56,7 @@ export interface ScanShare {
   readonly size: number;
   readonly signal?: AbortSignal;
   /** Asked for the name of every input that is listed; only those for which it says yes are looked at. */
-  readonly only?: (name: string) => boolean;
+  readonly only?: (name: string, origin?: string) => boolean;
   /**
    * Told each name that every master lists, of all shares, in an order that depends on the names alone. A name
    * of the share that turns out to be gone is told once more.
@@ -64,7 +66,10 @@ export interface ScanShare {
    * Items that the job had before, and whether an input of this name is one: others have places behind them.
    * Left out: none.
    */
-  readonly known?: { readonly count: number; readonly has: (name: string) => boolean };
+  readonly known?: {
+    readonly count: number;
+    readonly has: (name: string, origin?: string) => boolean;
+  };
   /** Repeats a step whose file operations fail for a while; left out: it is done once. */
   readonly persist?: <T>(step: () => Promise<T>) => Promise<T>;
 }
@@ -76,17 +81,36 @@ export interface OpenedItem {
   readonly adopted: boolean;
   /** As FoundInput.stored. Left out where an earlier release added the item. */
   readonly stored?: boolean;
+  /** As FoundInput.origin. */
+  readonly origin?: string;
+}
+
+/** The input was taken away, or this host does not see it. */
+export interface MissingContent {
+  readonly missing: string;
+  /** Another master has named its directory; the inputs of this master are elsewhere. */
+  readonly isOfOthers?: boolean;
+}
+
+/** What the inputs need to know of the job that they enter. */
+export interface EnteredJob {
+  readonly selection: number;
+  /** The job is of an older format, which identifies a file by its name. */
+  readonly byName: boolean;
 }
 
 export type OpenedContent =
   | { readonly path: string }
-  /** The input was taken away, or this host does not see it. */
-  | { readonly missing: string }
+  | MissingContent
   | { readonly unseen: string }
   /** Under the input's name stands another content now. */
   | { readonly changed: FoundInput };
 
 export interface CorpusPort {
+  /** False: this master has no input option, and continues the job's last selection. Left out: true. */
+  namesInputs?(): boolean;
+  /** Called before the first `scan` and `open`. */
+  enterJob?(job: EnteredJob): void;
   /**
    * Inputs of this master's share. A directory is shared: a name belongs to a rank by its digest
    * (protocol/input-share.ts). A list file or standard input is read by rank 0 alone, which stores under the

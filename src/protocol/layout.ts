@@ -34,6 +34,15 @@ export const layout = {
   rounds: (epoch: string): SharedPath => `epochs/${epoch}/rounds`,
   round: (epoch: string, round: number): SharedPath => `epochs/${epoch}/rounds/${round}.json`,
   roundEnd: (epoch: string, round: number): SharedPath => `epochs/${epoch}/rounds/${round}.ended`,
+  /** An empty directory for each selection, and another one once all its inputs are listed. */
+  selections: (epoch: string): SharedPath => `epochs/${epoch}/selections`,
+  selection: (epoch: string, selection: number): SharedPath =>
+    `epochs/${epoch}/selections/${selection}`,
+  selectionListed: (epoch: string, selection: number): SharedPath =>
+    `epochs/${epoch}/selections/${selection}.listed`,
+  sources: (epoch: string): SharedPath => `epochs/${epoch}/sources`,
+  sourcesRecord: (epoch: string, number: number): SharedPath =>
+    `epochs/${epoch}/sources/${number}.json`,
   /**
    * Leaf names, relative to the state root: the locks of a proof, and those that each master must get
    * meanwhile. They carry the view: a stopped master of an earlier one may hold its lock for ever.

@@ -1,6 +1,8 @@
 /** What several shard states say together. */
 import { createHash } from 'node:crypto';
 import type { ShardState } from './ledger.ts';
+import type { CommandChange, JobRound } from './rounds.ts';
+import { isCurrent } from './selection.ts';
 
 export interface LedgerCounts {
   readonly items: number;
@@ -40,6 +42,25 @@ export const countsOf = (states: readonly ShardState[]): LedgerCounts => {
     sum((state) => (key === 'setAside' ? state.setAside.size : state[key])),
   );
   return { items, pending, leased, committing, done, failed, ...ofSelection };
+};
+
+/** Finished items of the selection that ran with another command, and the latest such command. Null: none. */
+export const changedIn = (
+  states: readonly ShardState[],
+  { changes }: JobRound,
+): (CommandChange & { readonly finished: number }) | null => {
+  let finished = 0;
+  let latest = 0;
+  for (const { items, selection } of states)
+    for (const [, state] of items) {
+      const { phase, round = 0 } = state;
+      const isFinished = phase === 'done' || phase === 'committing' || phase === 'failed';
+      if (!isFinished || !changes.has(round) || !isCurrent(state, selection)) continue;
+      finished += 1;
+      latest = Math.max(latest, round);
+    }
+  const change = changes.get(latest);
+  return change === undefined ? null : { ...change, finished };
 };
 
 /** Least place among the inputs (parameter "#") of an item that is not done or failed; Infinity: there is none. */

@@ -9,7 +9,7 @@ import { isPayloadBarrier, type PayloadBarrier } from '../protocol/generated/pay
 import type { FirstError } from './membership.ts';
 
 /** What root tells the others. */
-export type RootWord = Pick<PayloadBarrier, 'shards' | 'round'>;
+export type RootWord = Pick<PayloadBarrier, 'shards' | 'round' | 'selection'>;
 
 /** Does this master's part, then waits for the others. Resolves to root's word; throws the cause. */
 export const agree = async (

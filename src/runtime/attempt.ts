@@ -108,7 +108,7 @@ const HOST_CHARACTERS_MAX = 128;
 /** What the ledger keeps of an attempt, so that it stands by itself. */
 export const attemptOf = (
   result: CommandResult,
-  lease: Pick<Lease, 'name' | 'attempts' | 'content' | 'parameters'>,
+  lease: Pick<Lease, 'name' | 'attempts' | 'content' | 'parameters' | 'origin' | 'byName'>,
   about: { readonly host: string; readonly finding: 'crash' | null },
 ): AttemptResult => {
   const host = about.host.slice(0, HOST_CHARACTERS_MAX);
@@ -126,6 +126,7 @@ export const attemptOf = (
     ...(about.finding === null ? {} : { finding: about.finding }),
     ...(host === '' ? {} : { host }),
     ...(lease.name === null ? {} : { name: lease.name }),
+    ...(lease.origin === undefined || lease.byName === true ? {} : { origin: lease.origin }),
     ...(lease.content === undefined ? {} : { content: lease.content }),
     ...(lease.parameters === undefined ? {} : { parameters: lease.parameters }),
   };

@@ -11,7 +11,7 @@ import { contentDigest } from '../protocol/content.ts';
 import { REPLACED } from '../protocol/lease.ts';
 import type { NewItem } from '../protocol/ledger-requests.ts';
 import { buildResult } from '../protocol/result.ts';
-import type { FoundInput, OutputFile } from '../ports/corpus.ts';
+import type { FoundInput, MissingContent, OutputFile } from '../ports/corpus.ts';
 import type { CommandResult, Settlement } from '../ports/workers.ts';
 import {
   STOPPED,
@@ -58,8 +58,8 @@ export class Finishing {
   }
 
   /** This host does not see the input: another one may. */
-  async miss(lease: Lease, reason: string): Promise<void> {
-    const moved = await this.context.ledger.miss(lease, reason);
+  async miss(lease: Lease, { missing: reason, isOfOthers }: MissingContent): Promise<void> {
+    const moved = await this.context.ledger.miss(lease, reason, isOfOthers);
     if (moved.ok && moved.phase === 'failed') await this.failed(lease, reason);
     else if (!moved.ok) this.parts.counters.staleRefused += 1;
   }

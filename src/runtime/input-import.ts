@@ -5,7 +5,7 @@
  * Hosts may list a directory differently, and files come and go while it is read. So each master looks
  * first at the names that are its own by their digest. When all have done so, each lists the inputs again.
  * Mostly that is the listing whose shares were added, as its digest shows. Else the master reads all logs and
- * adds the names that the ledger does not know: what any master sees becomes an item.
+ * adds the inputs that the selection lacks: what any master sees becomes an item.
  *
  * A watched job never ends by itself, unless `watchIdleMs` says when nothing new counts as the end:
  * then its import counts as closed from that time on, until something comes. What comes while the
@@ -18,8 +18,8 @@ import type { CorpusPort, FoundInput, ScanEntry, ScanShare } from '../ports/corp
 import { TextsDigest, rankOfName, type ListingWord } from '../protocol/input-share.ts';
 import type { NewItem } from '../protocol/ledger-requests.ts';
 import type { WorkCounters } from './attempt.ts';
-import type { FailedItem } from '../protocol/ledger-summary.ts';
 import type { Ledger } from './ledger.ts';
+import type { Selector } from './ledger-selector.ts';
 import type { MasterEvent } from './options.ts';
 import { repeated } from './patience.ts';
 
@@ -52,6 +52,8 @@ const COUNT_MS = 500;
 /** Masters without a share read all logs one after the other: root may spare them that meanwhile. */
 const TURN_MS = 500;
 const TURNS_FOR_ROOT = 8;
+/** By then the files that a watched directory held at the start have settled and were found. */
+const WATCHED_MS = 2_000;
 
 export class InputImport {
   /** Digest of CorpusPort.sources. */
@@ -77,9 +79,11 @@ export class InputImport {
   /** Of a look that was shared: whether the others have to be asked what they saw. */
   private isShared: Share | null = null;
   private readonly refused = new Set<string>();
-  /** Failed inputs by name: another content under a name replaces them. */
-  private failed = new Map<string, FailedItem[]>();
-  private mended: FailedItem[] = [];
+  /** By the origin of a watched file: the item of the content that it had last. */
+  private readonly watched = new Map<string, string>();
+  private firstPauseMs: number | null = null;
+  /** A watched directory has been looked at for long enough to know what it held at the start. */
+  hasWatched = false;
   /** Items known, and since when all of them have been at their end. */
   private quiet = { items: -1, sinceMs: 0 };
 
@@ -93,6 +97,13 @@ export class InputImport {
     const digest = new TextsDigest();
     digest.add(sources);
     this.sources = digest.end();
+  }
+
+  /** Called once the ledger is read, and before any input is looked for or opened. */
+  enterJob(): void {
+    const { corpus, ledger } = this.context;
+    const { selection, identity } = ledger.inputs;
+    corpus.enterJob?.({ selection, byName: identity.byName });
   }
 
   /** For this master's register. */
@@ -159,19 +170,20 @@ export class InputImport {
     const { ledger, clock, corpus } = this.context;
     await ledger.recoverRest();
     await ledger.catchUp(ledger.homes.horizon());
-    const isKnown = ledger.nameLookup();
+    const isKnown = ledger.inputs.lookup('selection');
     const unlisted = ledger.addedInputs.takeNames();
     const taken = new Set<string>();
     this.found = 0;
-    const only = (name: string): boolean => {
-      unlisted.delete(name);
-      if (isKnown(name)) this.found += 1;
-      else if (!this.refused.has(name)) taken.add(name);
-      return taken.has(name);
+    const only = (name: string, origin?: string): boolean => {
+      const identity = ledger.inputs.identityOf(name, origin);
+      unlisted.delete(identity);
+      if (isKnown(identity)) this.found += 1;
+      else if (!this.refused.has(name)) taken.add(identity);
+      return taken.has(identity);
     };
     const { signal } = this.ending;
     const { persist } = this;
-    const known = { count: ledger.counts().items, has: () => false };
+    const known = { count: ledger.inputs.count, has: () => false };
     const digest = new TextsDigest();
     const all = { rank: 0, size: 1, signal, only, known, persist, listed: digest.add };
     for await (const entry of corpus.scan(all)) {
@@ -215,20 +227,18 @@ export class InputImport {
     const { signal } = this.ending;
     this.looks += 1;
     this.isTold = false;
-    this.failed = new Map();
     const { ledger } = this.context;
-    if (this.wanted !== null && this.wanted.rank < this.wanted.size) {
-      await ledger.recoverRest();
-      await ledger.readFailed(Infinity);
-    }
-    for (const item of ledger.failedItems(Infinity))
-      if (item.name !== null && !item.adopted)
-        this.failed.set(item.name, [...(this.failed.get(item.name) ?? []), item]);
+    if (this.wanted !== null && this.wanted.rank < this.wanted.size) await ledger.recoverRest();
     try {
       while (this.wanted !== null && !signal.aborted) {
         const { rank, size } = this.wanted;
         const digest = new TextsDigest();
-        const about = { signal, known: this.known(), persist: this.persist, listed: digest.add };
+        const about = {
+          signal,
+          known: knownTo(ledger.inputs, ledger.addedInputs.before),
+          persist: this.persist,
+          listed: digest.add,
+        };
         await this.look({ rank, size, ...about });
         this.noteShare({ rank, size }, digest.end());
         if (size > 1) this.isShared = { rank, size };
@@ -247,14 +257,6 @@ export class InputImport {
     if (hasLooked || rank >= size || this.ending.signal.aborted) return;
     // Another host may be able to read what was refused here.
     if (size === 1 || this.refused.size === 0) this.listing = { names, shares: size, found, added };
-  }
-
-  /** What runs before this one have added; names are gathered only when they are asked for. */
-  private known(): NonNullable<ScanShare['known']> {
-    const { ledger } = this.context;
-    let isKnown: ((name: string) => boolean) | undefined;
-    const has = (name: string): boolean => (isKnown ??= ledger.nameLookup())(name);
-    return { count: ledger.addedInputs.before, has };
   }
 
   /** Rank and size are read again and again. */
@@ -284,11 +286,8 @@ export class InputImport {
     if (entry.kind === 'pause') return this.pause();
     await this.reopen();
     if (entry.kind === 'input') {
-      const { name, id } = entry.input;
       this.found += 1;
       this.batch.push(entry.input);
-      const failed = name === null ? [] : (this.failed.get(name) ?? []);
-      this.mended.push(...failed.filter(({ content }) => content !== id));
       if (this.batch.length >= BATCH) await this.flush();
       return;
     }
@@ -300,23 +299,29 @@ export class InputImport {
   }
 
   private async flush(): Promise<void> {
-    const { ledger, corpus, counters, nudge } = this.context;
+    const { ledger, counters, nudge } = this.context;
     const items = this.batch.map(newItemOf);
-    const mended = this.mended;
     this.batch = [];
-    this.mended = [];
     if (items.length === 0) return;
-    const { added, again } = await ledger.add(items);
+    const { added, again } = await ledger.add(items, this.ending.signal);
     counters.imported += added + again;
     this.added += added;
-    // Its name stands for another content now, which is an item by itself.
-    await Promise.all(
-      mended.map(async ({ item, token }) => {
-        const moved = await ledger.withdraw({ item, token });
-        if (moved.ok) await corpus.supersede?.(item, token + 1);
-      }),
-    );
+    if (this.firstPauseMs !== null) await this.supersedeOlder(items);
     nudge();
+  }
+
+  /** A watched file may have several contents in one selection; only the last one is current. */
+  private async supersedeOlder(items: readonly NewItem[]): Promise<void> {
+    const { inputs } = this.context.ledger;
+    const older: string[] = [];
+    for (const item of items) {
+      // Other files may have the same content, and so the same item.
+      if (item.origin === undefined || item.isNamed !== true || !inputs.identity.isNamed) continue;
+      const [before, now] = [this.watched.get(item.origin), inputs.keyOf(item)];
+      if (before !== undefined && before !== now) older.push(before);
+      this.watched.set(item.origin, now);
+    }
+    await Promise.all(older.map((item) => inputs.supersede(item)));
   }
 
   /** What all masters found and added; of a watched input what this one did since it last told. */
@@ -339,11 +344,13 @@ export class InputImport {
 
   private async pause(): Promise<void> {
     const { ledger, clock, watchIdleMs } = this.context;
+    this.firstPauseMs ??= clock.now();
     if (this.batch.length > 0) await this.flush();
     this.isTold = this.found === 0;
     this.tell();
     const { items, pending, leased, committing } = ledger.counts();
     const now = clock.now();
+    this.hasWatched = now - this.firstPauseMs >= WATCHED_MS && !this.ending.signal.aborted;
     if (items !== this.quiet.items || pending + leased + committing > 0)
       this.quiet = { items, sinceMs: now };
     this.over = watchIdleMs !== null && now - this.quiet.sinceMs >= watchIdleMs;
@@ -357,10 +364,19 @@ export class InputImport {
   }
 }
 
+/** The `count` items that earlier runs have added. Their identities are gathered only when they are asked for. */
+export const knownTo = (inputs: Selector, count: number): NonNullable<ScanShare['known']> => {
+  let isKnown: ((identity: string) => boolean) | undefined;
+  const has = (name: string, origin?: string): boolean =>
+    (isKnown ??= inputs.lookup('job'))(inputs.identityOf(name, origin));
+  return { count, has };
+};
+
 /** An input that was found, as the ledger is asked to add it. */
 export const newItemOf = ({ id, name, bytes, ...found }: FoundInput): NewItem => ({
   ...{ item: id, name, bytes, parent: null, adopted: false },
   isNamed: name !== null && found.oncePerContent !== true,
+  ...(found.origin === undefined ? {} : { origin: found.origin }),
   ...(found.stored === undefined ? {} : { stored: found.stored }),
   ...(found.parameters === undefined ? {} : { parameters: found.parameters }),
 });

@@ -7,11 +7,14 @@
  */
 import { FlockstepError } from '../errors.ts';
 import type { WorkerPool } from '../ports/workers.ts';
+import { changedIn } from '../protocol/ledger-summary.ts';
 import type { View } from '../protocol/records.ts';
+import type { JobRound } from '../protocol/rounds.ts';
 import { LatestFailures } from './latest-failures.ts';
 import { Ledger } from './ledger.ts';
 import type { Membership } from './membership.ts';
-import { endRound, type JobRound } from './rounds.ts';
+import { endRound } from './rounds.ts';
+import { markListed } from './selections.ts';
 import { Work } from './work.ts';
 
 /** A share of the inputs: the names that belong to `rank` of `size` masters by their digest. */
@@ -19,6 +22,9 @@ export interface Share {
   readonly rank: number;
   readonly size: number;
 }
+
+/** What root has decided for a run. */
+type Run = JobRound & { readonly selection: number };
 
 export interface JobWorkContext {
   /** Of the first view. */
@@ -57,7 +63,11 @@ export class JobWork {
   private importing: Promise<void> = Promise.resolve();
   /** A scan was given up because this master was asked to stop. */
   private owes = false;
-  private round: JobRound | null = null;
+  /** Null until the job is open. */
+  run: Run | null = null;
+  private namesInputs = false;
+  /** As root, this master has recorded that the selection is whole. */
+  private isListed = false;
 
   constructor(context: JobWorkContext) {
     this.context = context;
@@ -97,13 +107,20 @@ export class JobWork {
   }
 
   /** The ledger and the work on it; made once, in the first view that came so far. */
-  open({ shards, ...about }: { readonly shards: number } & JobRound, membership: Membership): void {
-    this.round = about;
-    const { round, outdated } = about;
-    if (this.work !== null) return;
+  open({ shards, ...run }: { readonly shards: number } & Run, membership: Membership): void {
+    const { round, outdated, selection } = run;
+    const isOtherSelection = selection !== this.run?.selection;
+    this.run = run;
+    if (this.work !== null) {
+      // A root that never had the job open has begun another selection, which lacks this master's inputs.
+      if (isOtherSelection && this.hasBegun) this.scan({ rank: 0, size: 1 });
+      return;
+    }
     const { options, ports, incarnation, view, control } = membership;
     const { directory, clock, random, locks, log } = ports;
     const { epoch } = view;
+    const corpus = ports.corpus(epoch);
+    this.namesInputs = corpus.namesInputs?.() !== false;
     const ledger = new Ledger(
       {
         epoch,
@@ -114,6 +131,9 @@ export class JobWork {
         maxAttempts: options.maxAttempts,
         round,
         outdated,
+        selection,
+        retriesFailed: options.retryFailed === true,
+        ...(options.feedback ? { filesOf: (...result) => corpus.resultFiles(...result) } : {}),
         isFounded: view.cause.kind === 'founded',
         companyMs: () => this.work?.companyMs ?? 0,
         // A limit is judged by what the ledger holds.
@@ -128,7 +148,7 @@ export class JobWork {
       host: membership.inputs.identity?.host ?? '',
       clock,
       asksServer: () => ports.readsQuickly?.() === false,
-      corpus: ports.corpus(epoch),
+      corpus,
       pool: this.pool as WorkerPool,
       ledger,
       emit: control.onEvent,
@@ -147,6 +167,7 @@ export class JobWork {
   ready(): Promise<void> {
     this.load ??= (async () => {
       await this.ledger?.recover();
+      this.work?.imports.enterJob();
       await this.poolReady;
       this.isLoaded = true;
       if (this.context.isOpen()) this.work?.open();
@@ -162,7 +183,7 @@ export class JobWork {
     const { ledger, work } = this;
     const members = view.members.map((member) => member.incarnation);
     if (ledger !== null && ledger.view !== view.view)
-      ledger.enterView({ view: view.view, members });
+      ledger.enterView({ view: view.view, members, selection: this.run?.selection ?? 0 });
     ledger?.thaw('view');
     if (this.isLoaded) work?.open();
     const loaded = this.ready();
@@ -228,26 +249,50 @@ export class JobWork {
     return this.choresOpen > 0;
   }
 
-  /** Root's, when a run begins: what its options say of items that have ended. */
-  beginRound(round: JobRound): void {
-    const { options, control } = this.context.start;
-    const { commandBefore } = round;
+  /** Root's, when a run begins: the part of the selection that no scan finds. */
+  beginRun(): void {
     this.chore(async () => {
       await this.ready();
-      const { ledger } = this;
-      if (ledger === null) return;
-      const { done, failed } = ledger.counts();
-      const finished = options.retryFailed === true ? done : done + failed;
-      if (commandBefore !== null && options.rerun === undefined && finished > 0)
-        control.onEvent({ kind: 'command-changed', finished, before: commandBefore });
-      if (options.retryFailed === true) await ledger.retryFailed();
+      const { inputs } = this.ledger ?? {};
+      if (this.pool?.expectsInputs !== undefined) await inputs?.selectBrought();
+      if (this.context.start.options.retryFailed === true && !this.namesInputs)
+        await inputs?.retryFailed();
     });
   }
 
-  /** Nothing is left of the job: another run with the same wish runs its items once more. */
-  async endRound(membership: Membership): Promise<void> {
-    if (this.round === null || this.round.outdated.size === 0) return;
-    await endRound(membership.ports, membership.view.epoch, this.round.round);
+  /** As far as root knows: the counts lack inputs that the command line names. */
+  get isListing(): boolean {
+    return this.namesInputs && !this.isListed;
+  }
+
+  /** Root's, in each turn of the main loop: notices when the inputs of all masters are in the ledger. */
+  followListing(): void {
+    const { ledger, work } = this;
+    if (this.isListed || ledger === null || work === null) return;
+    const areAllIn =
+      this.hasImported && !work.imports.isOpen && ledger.homes.all?.imported === true;
+    if (!areAllIn && !work.imports.hasWatched) return;
+    this.isListed = true;
+    this.chore(() => this.endListing());
+  }
+
+  private async endListing(): Promise<void> {
+    const { options, ports, view, control } = this.context.start;
+    const { ledger, run } = this;
+    if (ledger === null || run === null) return;
+    if (this.namesInputs) await markListed(ports.directory, view.epoch, run.selection);
+    if (run.changes.size === 0 || options.rerun !== undefined) return;
+    await ledger.catchUp(ledger.homes.horizon());
+    const changed = changedIn(ledger.states(), run);
+    if (changed !== null) control.onEvent({ kind: 'command-changed', ...changed });
+  }
+
+  /** Root's, when no item is left: another run with the same `--rerun` runs the items once more. */
+  async endRun({ ports, view }: Membership): Promise<void> {
+    if (!this.isListed) await this.endListing();
+    this.isListed = true;
+    const { run } = this;
+    if (run !== null && run.outdated.size > 0) await endRound(ports, view.epoch, run.round);
   }
 
   private chore(part: () => Promise<void>): void {

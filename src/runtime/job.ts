@@ -44,6 +44,10 @@ export const makeLedger = async (
     await directory.makeDirectory(layout.segment(epoch, shard, segmentName(1, origin)));
 };
 
+/** A job of an older format identifies a file by its name, however it was spelled. */
+export const isIdentifiedByName = ({ schema }: Job): boolean =>
+  schema === 'flockstep-job-v1' || schema === 'flockstep-job-v2';
+
 /** The record of a job that exists. */
 export const readJob = (
   ports: { readonly directory: SharedDirectory; readonly clock: Clock },

@@ -75,11 +75,11 @@ export class ShardLog {
    * Asked now and then by who cares for this shard: begins a new segment and writes a snapshot when
    * that is due, and retires what is covered. Whoever has not read that goes on from a snapshot.
    */
-  tend(): void {
+  tend(isImporting = false): void {
     if (this.#context.halted()) return;
     const { pending, leased, committing } = this.state;
-    // A job that is at its end is not kept from it.
-    const isOpen = pending.size + leased.size + committing.size > 0;
+    // A job that is at its end is not kept from it. An import writes to the log also when all items are done.
+    const isOpen = isImporting || pending.size + leased.size + committing.size > 0;
     if (isOpen && this.#compaction.ask(this.state)) this.wake();
     this.#compaction.retire();
   }

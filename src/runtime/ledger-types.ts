@@ -1,5 +1,6 @@
 /** What the ledger is given and what it tells; shared by the ledger, its shards and its readers. */
 import type { Clock } from '../ports/clock.ts';
+import type { CorpusPort } from '../ports/corpus.ts';
 import type { SharedDirectory } from '../ports/directory.ts';
 import type { LockPort } from '../ports/locks.ts';
 import type { Log } from '../ports/log.ts';
@@ -21,6 +22,8 @@ export interface LedgerView {
   readonly view: number;
   /** Incarnations in rank order. */
   readonly members: readonly string[];
+  /** As Writer.selection. */
+  readonly selection?: number;
 }
 
 export interface LedgerOptions extends LedgerView {
@@ -37,6 +40,10 @@ export interface LedgerOptions extends LedgerView {
   /** Of the job, and those whose finished items are run again. */
   readonly round?: number;
   readonly outdated?: ReadonlySet<number>;
+  /** As RerunRule. */
+  readonly retriesFailed?: boolean;
+  /** With feedback: reads which files a result holds, so that they enter the selection with its item. */
+  readonly filesOf?: CorpusPort['resultFiles'];
   /** Transactions of a shard between two snapshots, or more where a snapshot costs more bytes. */
   readonly snapshotEvery?: number;
   /** How long a result may wait for others now. */

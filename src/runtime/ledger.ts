@@ -31,11 +31,12 @@ import {
 } from '../protocol/ledger-summary.ts';
 import { SHARDS_MAX, SNAPSHOT_EVERY_DEFAULT, VISIBILITY_PATIENCE_MS } from '../protocol/limits.ts';
 import { Company, mayWait } from './company.ts';
-import { readJob } from './job.ts';
+import { isIdentifiedByName, readJob } from './job.ts';
 import { Claims, type Wish } from './ledger-claims.ts';
 import { Homes } from './ledger-homes.ts';
 import { LostLeases, type LeaseName } from './ledger-losses.ts';
-import { AddedInputs, addItems, nameLookup, type Added } from './ledger-inputs.ts';
+import { AddedInputs } from './ledger-inputs.ts';
+import { Selector, type Added } from './ledger-selector.ts';
 import { ShardLog } from './ledger-shard.ts';
 import {
   freshCounters,
@@ -71,8 +72,7 @@ export class Ledger {
   readonly #holds = new Set<'probe' | 'view'>();
   readonly lost: LostLeases;
   #glanced = 0;
-  /** An input is its name and its content, not its content alone. */
-  #isNamed: boolean;
+  readonly inputs: Selector;
   /** Inputs that became items since the log was read. */
   readonly addedInputs = new AddedInputs();
   /** Set once: the reason for which every call rejects from then on. */
@@ -87,7 +87,6 @@ export class Ledger {
     this.#rank = members.indexOf(incarnation);
     this.#size = members.length;
     this.#view = view;
-    this.#isNamed = options.isNamed ?? false;
     this.company = new Company(ports.clock, options.companyMs ?? (() => 0));
     invariant(this.#rank >= 0, 'the writer is a member of its view');
     this.lost = new LostLeases(incarnation, ports.clock);
@@ -116,9 +115,15 @@ export class Ledger {
       },
       isFollowed: (shard) => this.homes.isOwn(shard),
     };
-    const writer: Writer = { incarnation, view, members };
+    const writer: Writer = { incarnation, view, members, selection: options.selection ?? 0 };
     this.#logs = Array.from({ length: shards }, (_, shard) => new ShardLog(context, shard, writer));
     this.homes = new Homes(this.#logs, { rank: this.#rank, size: this.#size });
+    this.inputs = new Selector(options, {
+      log: ports.log,
+      logs: this.#logs,
+      readAll: () => this.recoverRest(),
+      submit: (shard, request) => this.#submit(this.#log(shard), request),
+    });
     this.claims = new Claims({
       ...{ incarnation, maxAttempts: options.maxAttempts, round: options.round },
       clock: ports.clock,
@@ -138,13 +143,14 @@ export class Ledger {
       await this.#ports.directory.makeDirectory(layout.locks(epoch));
       const job = this.#options.origin === undefined ? await readJob(this.#ports, epoch) : null;
       const origin = this.#options.origin ?? job?.incarnation ?? '';
-      if (job !== null) this.#isNamed = job.items === 'named';
+      if (job !== null)
+        this.inputs.identity = { isNamed: job.items === 'named', byName: isIdentifiedByName(job) };
       const isNew = this.#members.has(origin) && this.isFounder;
       const isPutOff = isNew || isFollower(this.#rank);
       for (const log of this.#logs)
         await log.recover(origin, isPutOff && !this.homes.isOwn(log.state.shard));
       if (isNew || !isPutOff)
-        this.addedInputs.begin(this.#members.has(origin) ? 0 : this.counts().items);
+        this.addedInputs.begin(this.#members.has(origin) ? 0 : this.inputs.count);
     } catch (error) {
       this.#fail(error);
       throw error;
@@ -156,7 +162,7 @@ export class Ledger {
   async recoverRest(): Promise<void> {
     if (this.addedInputs.isRead) return;
     await this.refresh();
-    this.addedInputs.begin(this.counts().items);
+    this.addedInputs.begin(this.inputs.count);
   }
 
   get isFounder(): boolean {
@@ -174,6 +180,7 @@ export class Ledger {
     this.#rank = view.members.indexOf(incarnation);
     this.#size = view.members.length;
     invariant(this.#rank >= 0, 'the writer is a member of its view');
+    this.inputs.selection = view.selection ?? 0;
     this.homes.enterView({ rank: this.#rank, size: this.#size });
     for (const log of this.#logs) log.enterView({ incarnation, ...view });
   }
@@ -239,8 +246,8 @@ export class Ledger {
   }
 
   /** Keeps the logs short, in the shards that this master vouches for. */
-  tend(): void {
-    if (this.#end === null) for (const log of this.homes.own) log.tend();
+  tend(isImporting = false): void {
+    if (this.#end === null) for (const log of this.homes.own) log.tend(isImporting);
   }
 
   /** No transaction of this master's is asked for or under way. */
@@ -248,33 +255,10 @@ export class Ledger {
     return this.#logs.every((log) => log.idle);
   }
 
-  /**
-   * `added` counts items that are new, `again` finished ones that are run once more. Of inputs with equal
-   * contents the first one has the content's digest as its key; the others have keys of their own.
-   */
-  async add(items: readonly NewItem[]): Promise<Added> {
+  /** As Selector.add. */
+  async add(items: readonly NewItem[], signal?: AbortSignal): Promise<Added> {
     this.#checkAlive();
-    const { outdated } = this.#options;
-    return addItems(items, {
-      isNamed: this.#isNamed,
-      outdated,
-      logOf: (item) => this.#logOf(item),
-      submit: (log, request) => this.#submit(log, request),
-    });
-  }
-
-  /** Every failed item is run again, with all its attempts. */
-  async retryFailed(): Promise<number> {
-    this.#checkAlive();
-    const asked = this.#logs.flatMap((log) =>
-      [...log.state.failed].map((item) => this.#submit(log, { kind: 'retry', item })),
-    );
-    const outcomes = await Promise.all(asked);
-    return outcomes.filter(({ kind }) => kind === 'moved').length;
-  }
-
-  nameLookup(): (name: string) => boolean {
-    return nameLookup(this.#logs);
+    return this.inputs.add(items, signal);
   }
 
   /**
@@ -328,16 +312,11 @@ export class Ledger {
     return this.#move(request);
   }
 
-  /** This master does not find its input: another one may; failed when no member does. */
-  miss(lease: LeaseName, reason: string): Promise<Moved> {
+  /** This master does not find its input: another one may. When no member does, it fails or is set aside. */
+  miss(lease: LeaseName, reason: string, setsAside = false): Promise<Moved> {
     const { item, token } = lease;
-    return this.#move({ kind: 'miss', item, token, reason: boundedText(reason) });
-  }
-
-  /** Its input has another content now, which is an item of its own. Leased here, or failed. */
-  withdraw(lease: LeaseName): Promise<Moved> {
-    const { item, token } = lease;
-    return this.#move({ kind: 'withdraw', item, token });
+    const end = setsAside ? ({ setAside: true } as const) : {};
+    return this.#move({ kind: 'miss', item, token, reason: boundedText(reason), ...end });
   }
 
   /** Back to pending without counting as an attempt: it was not begun. */

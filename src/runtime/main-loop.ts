@@ -273,7 +273,8 @@ export class MainLoop {
   /** Only in a view that may be relied on: what is retired nobody reads again. */
   private tendLedger(): void {
     const { life } = this.context;
-    if (life.job.isReady && life.state.stage === 'working') this.ledger.tend();
+    if (life.job.isReady && life.state.stage === 'working')
+      this.ledger.tend(this.work.imports.isOpen);
   }
 
   /**
@@ -379,7 +380,8 @@ export class MainLoop {
 
   /** All shares are added: so is whatever they have missed. */
   private followImports(): void {
-    const { life } = this.context;
+    const { life, membership } = this.context;
+    if (membership.rank === 0) life.job.followListing();
     if (!this.work.imports.awaitsOthers || !life.job.hasImported) return;
     if (this.ledger.homes.all?.imported === true) life.job.lookAgain();
   }
@@ -403,6 +405,7 @@ export class MainLoop {
       // Decided; what is left is behind the scenes.
       done: counts.done + counts.committing,
       failed: counts.failed,
+      ...(counts.earlier === undefined ? {} : { earlier: counts.earlier }),
       pending: counts.pending,
       leased: counts.leased,
       active,

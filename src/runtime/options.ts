@@ -6,6 +6,7 @@ import type { SharedDirectory } from '../ports/directory.ts';
 import type { LockPort, RootObserver } from '../ports/locks.ts';
 import type { CarrierOption } from '../protocol/carrier.ts';
 import type { MaxFailures } from '../protocol/failure-limit.ts';
+import type { Program } from '../protocol/rounds.ts';
 import type { Clock } from '../ports/clock.ts';
 import type { Reach } from '../ports/reach.ts';
 import type { Wakeup } from '../ports/wakeup.ts';
@@ -79,6 +80,8 @@ export interface MasterOptions extends ControlOptions {
   readonly rerun?: 'all' | 'changed';
   /** Runs failed items again, with all their attempts. */
   readonly retryFailed?: boolean;
+  /** This master names no inputs, and is refused unless an earlier run has listed all of its own. */
+  readonly continuesSelection?: boolean;
   /** Of a new job: equal contents are one item, whatever their names. */
   readonly oncePerContent?: boolean;
   /** Accepted, and means nothing more: what cannot begin soon is always given back. */
@@ -129,6 +132,8 @@ export interface MasterPorts extends ControlPorts {
   readonly calls: CallPorts;
   readonly workers: (epoch: string, incarnation: string) => WorkerPool;
   readonly corpus: (epoch: string) => CorpusPort;
+  /** The scripts and binaries that the command names, with their digests. Left out: none. */
+  readonly programs?: () => Promise<readonly Program[]>;
 }
 
 export type MasterEvent =
@@ -177,12 +182,20 @@ export type MasterEvent =
   /** What the masters found together; told when all of them have looked. */
   | { readonly kind: 'imported'; readonly found: number; readonly added: number }
   /** Of the finished items that another command was run on. */
-  | { readonly kind: 'command-changed'; readonly finished: number; readonly before: string }
+  | {
+      readonly kind: 'command-changed';
+      readonly finished: number;
+      readonly before: string;
+      /** Programs that were edited, where the words of the command are the same. */
+      readonly edited?: readonly string[];
+    }
   | {
       readonly kind: 'progress';
       readonly items: number;
       readonly done: number;
       readonly failed: number;
+      /** Items among `done` that this run does not name; left out: none. */
+      readonly earlier?: number;
       readonly pending: number;
       readonly leased: number;
       /** Commands that run here. */
@@ -239,6 +252,12 @@ export interface RunSummary {
   readonly items: number;
   readonly done: number;
   readonly failed: number;
+  /** Open or failed items that this run does not name, which `items` leaves out. Left out: none. */
+  readonly setAside?: number;
+  /** Items among `done` that this run does not name. Left out: none. */
+  readonly earlier?: number;
+  /** The run has ended before all its inputs were listed. */
+  readonly incomplete?: true;
   /** At most 100 of them. */
   readonly failedItems: readonly {
     readonly item: string;

@@ -58,6 +58,12 @@ export const readOverview = (
     : null;
 };
 
+interface OverviewedJob {
+  readonly failures: LatestFailures;
+  /** More inputs are still to be listed. */
+  readonly isListing: boolean;
+}
+
 export class OverviewKeeper {
   private readonly membership: ViewMembership;
   private readonly ledger: Ledger;
@@ -66,17 +72,17 @@ export class OverviewKeeper {
   private writtenAtMs = Number.NEGATIVE_INFINITY;
   private sequence = 0;
   private readonly timeLeft = new TimeLeft();
-  private readonly failures: LatestFailures;
+  private readonly job: OverviewedJob;
   /** What a member has shown last: its register has no room for it at times. */
   private readonly shown = new Map<number, ShownWord>();
   private hasFailed = false;
   /** The pace that is told, and when it was last what it is. */
   private beat = { ms: 0, atMs: Number.NEGATIVE_INFINITY };
 
-  constructor(membership: ViewMembership, ledger: Ledger, failures: LatestFailures) {
+  constructor(membership: ViewMembership, ledger: Ledger, job: OverviewedJob) {
     this.membership = membership;
     this.ledger = ledger;
-    this.failures = failures;
+    this.job = job;
     const bytes = HEAD_BYTES + MEMBER_BYTES * membership.view.members.length;
     this.line = Buffer.alloc(REGISTER_PAGE_BYTES * Math.ceil(bytes / REGISTER_PAGE_BYTES));
   }
@@ -127,10 +133,11 @@ export class OverviewKeeper {
       sequence: this.sequence,
       beatMs: Math.round(this.beatMs(now)),
       totals,
+      ...(this.job.isListing ? { incomplete: true } : {}),
       positions: this.ledger.homes.horizon(),
       recent: this.timeLeft.recent(now),
       leftMs: leftMs === null ? null : Math.round(leftMs),
-      failures: this.failures.told(now),
+      failures: this.job.failures.told(now),
       members,
     };
   }
@@ -157,7 +164,7 @@ export class OverviewKeeper {
     if (shown === undefined) return { ...about, workers: 0, busy: 0, held: 0 };
     this.shown.set(rank, shown);
     const { failures, slowest, ...numbers } = shown;
-    this.failures.hear({ incarnation, host: shownHost(host) }, failures, now);
+    this.job.failures.hear({ incarnation, host: shownHost(host) }, failures, now);
     if (slowest === undefined) return { ...about, ...numbers };
     return { ...about, ...numbers, slowest: { ...slowest, ranMs: slowest.ranMs + silentMs } };
   }

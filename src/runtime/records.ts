@@ -44,8 +44,9 @@ export const lookAtRecord = <T extends { digest: string }>(
   directory: SharedDirectory,
   path: string,
   kind: RecordKind<T>,
+  maxBytes = RECORD_BYTES_MAX,
 ): Opened<T> => {
-  const bytes = directory.readFresh(path, RECORD_BYTES_MAX);
+  const bytes = directory.readFresh(path, maxBytes);
   return bytes === null ? { ok: false, reason: ABSENT } : openRecord(bytes, kind);
 };
 
@@ -54,6 +55,8 @@ export interface Waiting {
   readonly meanwhile?: () => void;
   /** How long it may be absent or empty. */
   readonly absentMs?: number;
+  /** Of the file; left out: RECORD_BYTES_MAX. */
+  readonly maxBytes?: number;
 }
 
 type Ports = { readonly directory: SharedDirectory; readonly clock: Clock };
@@ -91,7 +94,9 @@ const lookPatiently = async <T extends { digest: string }>(
   const sinceMs = clock.now();
   const slash = path.lastIndexOf('/');
   for (;;) {
-    const opened = await repeated(directory, () => lookAtRecord(directory, path, kind));
+    const opened = await repeated(directory, () =>
+      lookAtRecord(directory, path, kind, about.maxBytes),
+    );
     if (opened.ok) return opened.value;
     const isLate = opened.reason === ABSENT || opened.reason === EMPTY;
     const patienceMs = isLate ? absentMs : DAMAGED_PATIENCE_MS;

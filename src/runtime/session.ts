@@ -61,7 +61,7 @@ export class Session {
       }
       if (end.kind === 'quiescent') {
         this.proof = end.proof;
-        if (this.membership.rank === 0) await this.life.job.endRound(this.membership);
+        if (this.membership.rank === 0) await this.life.job.endRun(this.membership);
       }
       return await this.finish(end.kind === 'left');
     } catch (error) {
@@ -149,7 +149,7 @@ export class Session {
     own.update({ lifecycle: 'left' });
     own.flush();
     const summary = this.summary();
-    const left = summary.items - summary.done - summary.failed;
+    const left = `${this.isIncomplete ? 'at least ' : ''}${summary.items - summary.done - summary.failed}`;
     if (this.proof === null) {
       const timeUp = whyTimeUp(this.membership.control);
       const cause = timeUp === '' ? 'on request' : `in time (${timeUp})`;
@@ -242,10 +242,16 @@ export class Session {
     return { exitCode, error: { code, message }, rank: this.membership.rank, summary };
   }
 
+  /** The run has ended before all inputs were listed. Only root knows. */
+  private get isIncomplete(): boolean {
+    return this.membership.rank === 0 && this.life.job.isListing;
+  }
+
   private summary(): RunSummary {
     return summaryOf(this.membership, {
       qualification: this.term.proving.latest,
       ledger: this.life.job.ledger,
+      isIncomplete: this.isIncomplete,
       statistics: this.statistics,
       proof: this.proof,
       renewals:

@@ -64,6 +64,7 @@ export const summaryOf = (
   known: {
     qualification: QualificationResult | null;
     ledger: Ledger | null;
+    isIncomplete?: boolean;
     statistics: readonly PayloadStatistics[];
     proof: QuiescenceProof | null;
     renewals: RenewalMetrics | null;
@@ -91,6 +92,9 @@ export const summaryOf = (
     // What is being filed has been decided.
     done: (counts?.done ?? 0) + (counts?.committing ?? 0),
     failed: counts?.failed ?? 0,
+    ...(counts?.setAside === undefined ? {} : { setAside: counts.setAside }),
+    ...(counts?.earlier === undefined ? {} : { earlier: counts.earlier }),
+    ...(known.isIncomplete === true ? { incomplete: true } : {}),
     failedItems: ledger?.failedItems(FAILED_ITEMS_LISTED) ?? [],
     statistics,
     quiescence: proof,

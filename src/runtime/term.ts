@@ -8,9 +8,7 @@
  * the next one is tried, and after some of those the job ends.
  */
 import { FlockstepError, isFlockstepError, messageOf } from '../errors.ts';
-import { configurationDigest } from '../protocol/configuration.ts';
 import { isFollower, shareOf } from '../protocol/input-share.ts';
-import { SHARDS_MAX, shardsFor } from '../protocol/limits.ts';
 import { crowdBeatMs } from '../protocol/pace.ts';
 import type { View } from '../protocol/records.ts';
 import { isLeaving, stopOf } from '../protocol/master-rules.ts';
@@ -24,8 +22,8 @@ import { controlProcedures } from './calls/control.ts';
 import { RootBell } from './bell.ts';
 import type { MailPace } from './calls/mail.ts';
 import { CallService } from './calls/service.ts';
-import { openJob } from './job.ts';
-import { openRound, readRound, type JobRound } from './rounds.ts';
+import { openAsRoot } from './job-opening.ts';
+import { readRound } from './rounds.ts';
 import { failedProof } from './failed-proof.ts';
 import type { Life, Reliance } from './life.ts';
 import { MainLoop, type LoopEnd } from './main-loop.ts';
@@ -197,30 +195,21 @@ export class Term implements Reliance {
 
   private async open(): Promise<void> {
     const { membership, life, proving } = this;
-    const { options, ports, view, rank, incarnation } = membership;
+    const { options, ports, view, rank } = membership;
     const { failure } = life;
     // Up by the time that the lock is proved and the ledger is read; nothing runs before.
     life.job.startWorkers();
     await this.qualify();
     const exchange = proving.exchange(options.clusterTimeoutMs);
     const isFounded = view.cause.kind === 'founded';
-    const { epoch } = view;
-    const { shards, round } = await agree({ exchange, rank, failure }, 'job-open', async () => {
-      if (rank !== 0) return null;
-      const opened = await openJob(ports.directory, {
-        epoch: view.epoch,
-        shards: options.shards,
-        shardsOfNew: options.join === undefined ? shardsFor(options.size) : SHARDS_MAX,
-        configuration: configurationDigest(options),
-        incarnation,
-        items: options.oncePerContent === true ? 'content' : 'named',
-      });
-      const { command, rerun = null } = options;
-      const about = { epoch, incarnation, command, rerun, isNewRun: isFounded };
-      return { shards: opened.job.shards, round: await openRound(ports, about) };
-    });
-    const jobRound = await readRound(ports, epoch, round ?? 1);
-    life.job.open({ shards, ...jobRound }, membership);
+    const opened = await agree({ exchange, rank, failure }, 'job-open', async () =>
+      rank === 0 ? openAsRoot(membership, life.job.run) : null,
+    );
+    const { shards, round = 1, selection = 0 } = opened;
+    life.job.open(
+      { shards, selection, ...(await readRound(ports, view.epoch, round)) },
+      membership,
+    );
     await proving.prepareRenewal();
     life.happens({ kind: 'halted' });
     if (isFounded)
@@ -232,15 +221,15 @@ export class Term implements Reliance {
     else await Promise.race([life.job.quieted(), this.cut]);
     const why = this.whyCut();
     if (why !== '') throw new FlockstepError('E_CONTROL', why);
-    this.begin(jobRound);
+    this.begin();
   }
 
-  private begin(round: JobRound): void {
+  private begin(): void {
     const { life, membership } = this;
     const { view, rank, peers } = membership;
     life.rest(this);
     if (life.job.hasBegun) return;
-    if (rank === 0) life.job.beginRound(round);
+    if (rank === 0) life.job.beginRun();
     // Who joins may bring inputs of its own. Those of root are not read once more by each of a crowd.
     const sources = life.job.work?.imports.sources;
     const hasRoots = sources !== undefined && sources === peers.root?.frame?.work?.sources;
@@ -293,7 +282,7 @@ export class Term implements Reliance {
     this.sweep = this.sweepOf();
     const { ledger } = life.job;
     const isTelling = membership.rank === 0 && ledger !== null;
-    const overview = isTelling ? new OverviewKeeper(membership, ledger, life.job.failures) : null;
+    const overview = isTelling ? new OverviewKeeper(membership, ledger, life.job) : null;
     this.loop = new MainLoop({
       membership,
       life,

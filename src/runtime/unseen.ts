@@ -19,8 +19,14 @@ const WAITING_MAX = 256;
 
 /** What is opened of a lease. */
 const openedItemOf = (lease: Lease): OpenedItem => {
-  const { name, adopted, stored } = lease;
-  return { id: contentOf(lease), name, adopted, ...(stored === undefined ? {} : { stored }) };
+  const { name, adopted, stored, origin } = lease;
+  return {
+    id: contentOf(lease),
+    name,
+    adopted,
+    ...(stored === undefined ? {} : { stored }),
+    ...(origin === undefined ? {} : { origin }),
+  };
 };
 
 /** `over`: it is held no longer, or nothing is to be begun any more. */

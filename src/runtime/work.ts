@@ -353,7 +353,7 @@ export class Work {
     const opened = await this.unseen.open(lease);
     if (!('path' in opened)) {
       this.freeWorkers.push(worker);
-      if ('missing' in opened) return this.finishing.miss(lease, opened.missing);
+      if ('missing' in opened) return this.finishing.miss(lease, opened);
       if ('changed' in opened) return this.finishing.replace(lease, opened.changed);
       this.tick();
       return this.awaitContent(lease);
