@@ -26,7 +26,6 @@ import { COORDINATION_DIRECTORY } from './fs/job-places.ts';
 import { LockProcess } from './fs/lock-process.ts';
 import { mountOf } from './fs/mount.ts';
 import { openCoordinationDirectory, openOutputDirectory } from './fs/open.ts';
-import { preview, type Preview } from './fs/preview.ts';
 import { LocalProbes } from './fs/probes.ts';
 import { realRandom } from './fs/random.ts';
 import { whyNoRoom } from './fs/room.ts';
@@ -201,7 +200,7 @@ export const openQualificationHost = async (
 };
 
 /** How the inputs and results of any job are opened here. Throws E_USAGE. */
-const corpusOptions = async (
+export const corpusOptions = async (
   host: HostOptions,
   options: MasterOptions,
 ): Promise<Omit<CorpusOptions, 'epoch'>> => {
@@ -226,17 +225,6 @@ const corpusOptions = async (
     // What becomes an item is bound as one.
     ...(options.feedback ? { outputFileBytesMax: maxItemBytes } : {}),
   };
-};
-
-/** What a master would begin with: nothing is made. Refuses what openHost refuses. */
-export const previewHost = async (
-  host: HostOptions,
-  options: MasterOptions,
-  count: number,
-): Promise<Preview> => {
-  const corpus = await corpusOptions(host, options);
-  checkCommand(options.command);
-  return preview({ ...corpus, watch: false, isLocal: true }, count);
 };
 
 /** Throws E_USAGE, E_COMMAND, E_DIRECTORY, E_RECORD, E_NATIVE … before anything is coordinated. */

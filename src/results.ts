@@ -43,13 +43,17 @@ import {
   type Result,
 } from './protocol/result.ts';
 import { lastLine } from './protocol/text.ts';
-import type { Transaction, View } from './protocol/records.ts';
+import type { Sources, Transaction, View } from './protocol/records.ts';
+import { isCurrent } from './protocol/selection.ts';
+import { supersededAmong } from './protocol/superseded.ts';
+import { placeOf, valuesOf } from './protocol/values.ts';
 import { LatestEndings, type Ending } from './runtime/endings.ts';
 import { latestView } from './runtime/gc.ts';
 import { readJob } from './runtime/job.ts';
 import { readLedger } from './runtime/ledger-reader.ts';
 import { readFiled, readTables } from './runtime/result-tables.ts';
 import { lookAtMembers } from './runtime/signs-of-life.ts';
+import { readSources } from './runtime/source-catalog.ts';
 
 export interface ItemResult {
   /** Key of the item, under which its result is published. */
@@ -58,6 +62,15 @@ export interface ItemResult {
   readonly content: string;
   /** As the input was found; null of an adopted file, or where it was not kept. */
   readonly name: string | null;
+  /**
+   * Tells files of equal names apart: the name of the input directory as the job first saw it, then the path
+   * below. Null where the item is no file of the inputs, and in jobs of older formats.
+   */
+  readonly origin: string | null;
+  /** The last run with input options has named it. True also where the coordination directory is gone. */
+  readonly current: boolean;
+  /** Its file has another content now, which is another item. */
+  readonly superseded: boolean;
   /** Values that the item is made of; "#" is its place among the inputs, from 1. */
   readonly parameters: Parameters;
   /** `running`: a live master has taken it. */
@@ -106,14 +119,22 @@ interface Known {
   readonly ending?: Pick<Ending, 'result' | 'reason' | 'last'> | undefined;
   /** Of the master that has taken it. */
   readonly host?: string | undefined;
+  /** Of its shard. */
+  readonly selection?: number;
 }
 
-const resultOf = (item: string, { status, path, state, ending, host }: Known): ItemResult => {
+const resultOf = (
+  item: string,
+  { status, path, state, ending, host, selection = 0 }: Known,
+): ItemResult => {
   const attempt = ending?.result;
   return {
     item,
     content: state?.content ?? attempt?.content ?? item,
     name: state?.name ?? attempt?.name ?? null,
+    origin: (state?.byName === true ? undefined : state?.origin) ?? attempt?.origin ?? null,
+    current: state === undefined || isCurrent(state, selection),
+    superseded: false,
     parameters: state?.parameters ?? attempt?.parameters ?? [],
     status,
     reason: status === 'failed' ? (ending?.reason ?? state?.reason ?? '') : '',
@@ -208,6 +229,23 @@ export class LastLines {
   }
 }
 
+/** `selections`: by item, the last one that has named it. Watched files and what commands left are all kept. */
+const markSuperseded = (
+  results: readonly ItemResult[],
+  selections: ReadonlyMap<string, number> = new Map(),
+  roots: Sources['roots'] = [],
+): ItemResult[] => {
+  const versions = results.flatMap(({ item, name, origin, parameters, startedAt }) =>
+    name === null || placeOf(parameters) === Infinity || valuesOf(parameters).length > 0
+      ? []
+      : [{ item, file: origin ?? name, selection: selections.get(item) ?? 0, startedAt }],
+  );
+  const older = new Set(supersededAmong(versions, roots).map(({ item }) => item));
+  return results.map((result) =>
+    older.has(result.item) ? { ...result, current: false, superseded: true } : result,
+  );
+};
+
 /** What the files under `results/` and `failures/` tell: of each item what was begun last. */
 const readOutput = (root: string, lastLines: LastLines): ItemResult[] => {
   const latest = new Map<string, ItemResult>();
@@ -219,7 +257,7 @@ const readOutput = (root: string, lastLines: LastLines): ItemResult[] => {
     const ending = { result: attemptIn(result), ...about };
     latest.set(item, resultOf(item, { status, path, ending }));
   }
-  return [...latest.values()];
+  return markSuperseded([...latest.values()]);
 };
 
 /** Masters that give signs of life. */
@@ -278,17 +316,19 @@ const readJobResults = async (
   const isHeld = unfinished && states.some(({ leased }) => leased.size > 0);
   const living = isHeld ? await livingOf({ directory, clock }, view) : null;
   const found: ItemResult[] = [];
-  for (const { items } of states)
+  const selections = new Map<string, number>();
+  for (const { items, selection } of states)
     for (const [item, state] of items) {
       const status = STATUS[state.phase];
       if (status === null) continue;
+      selections.set(item, state.selection ?? 0);
       const isOpen = status === 'running' || status === 'waiting';
       if (isOpen) {
         const isLost = status === 'running' && living?.has(state.owner) !== true;
         const known = isLost
           ? { status: 'waiting' as const }
           : { status, host: hosts.get(state.owner) };
-        if (unfinished) found.push(resultOf(item, { ...known, path: null, state }));
+        found.push(resultOf(item, { ...known, path: null, state, selection }));
         continue;
       }
       const newest = endings.get(item);
@@ -297,20 +337,18 @@ const readJobResults = async (
       const row = tables.get(keyOf(item, state.grants));
       const last = lastLineOf({ status, path, ending }, row, lastLines);
       const told = ending === undefined ? undefined : { ...ending, last };
-      found.push(resultOf(item, { status, path, state, ending: told }));
+      found.push(resultOf(item, { status, path, state, ending: told, selection }));
     }
-  return found;
-};
-
-const placeOf = ({ parameters }: ItemResult): number => {
-  const place = Number(parameters.find(({ name }) => name === '#')?.value);
-  return Number.isNaN(place) ? Infinity : place;
+  const { roots } = await readSources(ports, epoch);
+  return markSuperseded(found, selections, roots).filter(
+    ({ status }) => unfinished || status === 'done' || status === 'failed',
+  );
 };
 
 /** In the order of the inputs; those that have no place among them come last, by name. */
 const inOrder = (results: readonly ItemResult[]): ItemResult[] =>
   results
-    .map((result) => ({ result, place: placeOf(result) }))
+    .map((result) => ({ result, place: placeOf(result.parameters) }))
     .toSorted((a, b) =>
       a.place === b.place
         ? compareNames(a.result.name ?? '', b.result.name ?? '')

@@ -50,6 +50,7 @@ export const RESULT_FLAGS = {
   columns: flag(text('LIST'), 'these columns, separated by commas'),
   failed: toggle('only items that have failed'),
   done: toggle('only items that are done'),
+  current: toggle('only items that the last run with input options has named'),
   export: flag(
     text('DIR'),
     'write what the commands left to DIR: NAME/stdout, NAME/stderr and the files of {out} for each input',

@@ -15,6 +15,6 @@ export const PARAMETER_FLAGS = {
     isPassedOn: true,
   },
   'dry-run': toggle(
-    'print the first commands as they would run, and the number of items; run nothing',
+    'print the first commands that would run, and the items that are done or have failed (with --verbose all of them); run nothing',
   ),
 } as const satisfies Record<string, FlagSpec>;

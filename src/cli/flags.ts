@@ -122,7 +122,7 @@ export const FLAGS = {
   'retry-failed': toggle('run failed items again, with all their attempts'),
   rerun: flag(
     choice('WHICH', ['all', 'changed', 'failed']),
-    'run finished items again: all, those that another command was run on, or failed ones (as --retry-failed); the newest result counts, older ones move to history/',
+    'run finished items again: all, those that another command or an edited program was run on, or failed ones (as --retry-failed); the newest result counts, older ones move to history/',
   ),
   'once-per-content': toggle(
     'run inputs with equal contents once, whatever their names (of a new job; what --feedback adopts and fuzzers’ queues always are)',

@@ -21,13 +21,14 @@ const hasValues = (query: string, parameters: Parameters): boolean => {
 };
 
 /** What is known of an item: the ledger lets go of much once it is done, and its result knows it still. */
-export type Sought = Partial<Pick<ItemState, 'name' | 'content' | 'parameters'>>;
+export type Sought = Partial<Pick<ItemState, 'name' | 'content' | 'parameters' | 'origin'>>;
 
 type Fit = (query: string, item: string, known: Sought) => boolean;
 
 /** The first way by which anything fits is what was meant. */
 const WAYS: readonly Fit[] = [
   (query, _item, { name }) => name === query,
+  (query, _item, { origin }) => origin === query,
   (query, item, { content }) => item === query || content === query,
   (query, _item, { parameters = [] }) =>
     parameters.some(({ name, value }) => name === PLACE && `${PLACE}${value}` === query),

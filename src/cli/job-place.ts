@@ -32,7 +32,7 @@ export const namedPlace = ({ values, given }: Parsed): NamedPlace => ({
 const WITHIN_OUTPUT = '.flockstep';
 const OUTPUT_DEFAULT = 'flockstep-out';
 
-const isCoordination = (path: string): boolean => existsSync(join(path, layout.marker));
+export const isCoordination = (path: string): boolean => existsSync(join(path, layout.marker));
 
 const outputOf = (dir: string): string | null =>
   basename(dir) === WITHIN_OUTPUT ? dirname(dir) : linkedFrom(dir, 'coordination');

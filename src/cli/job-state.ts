@@ -11,6 +11,7 @@ import { countsOf, type LedgerCounts } from '../protocol/ledger-summary.ts';
 import { ABORT, type Frame, type Overview } from '../protocol/records.ts';
 import { newestEvidence } from '../runtime/evidence.ts';
 import { lookAtRecord } from '../runtime/records.ts';
+import { lastSelection } from '../runtime/selections.ts';
 import { lookAtMembers, type SeenMember, type SeenMembers } from '../runtime/signs-of-life.ts';
 import { groundWithFailures } from './job-failures.ts';
 import type { SeenJob } from './job-ground.ts';
@@ -67,8 +68,9 @@ const masterOf = (
 
 /** What root says of a job that runs, `ageMs` ago. */
 const runningOf = (overview: Overview, ageMs: number): Partial<Status> => {
-  const { recent, leftMs, failures } = overview;
+  const { recent, leftMs, failures, incomplete } = overview;
   return {
+    ...(incomplete === undefined ? {} : { incomplete }),
     ...(recent.ms === 0 ? {} : { itemsPerSecond: (1000 * recent.ended) / recent.ms }),
     ...(leftMs === null ? {} : { secondsLeft: seconds(leftMs - ageMs) }),
     failures: failures.map(({ host, item, name, reason, said, agoMs }) => ({
@@ -159,8 +161,13 @@ const stillStatus = async (
   const masters = job.view.members.map((member, index) =>
     masterOf(member, members[index] ?? nobody, held.get(member.incarnation) ?? 0),
   );
-  const status = { ...statusOf(job, { masters, items, ...about }), failures };
-  const isCutShort = status.state === 'done' && wasCutShort(root);
+  const { isIncomplete } = await lastSelection(job.directory, job.view.epoch);
+  const status: Status = {
+    ...statusOf(job, { masters, items, ...about }),
+    ...(isIncomplete ? { incomplete: true } : {}),
+    failures,
+  };
+  const isCutShort = status.state === 'done' && (isIncomplete || wasCutShort(root));
   return isCutShort ? { ...status, state: 'resumable', exitCode: 1 } : status;
 };
 

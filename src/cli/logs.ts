@@ -12,6 +12,7 @@ import { layout } from '../protocol/layout.ts';
 import { duration, jsonText, plural, printable } from '../observe/text.ts';
 import type { ShardState } from '../protocol/ledger.ts';
 import { LatestEndings } from '../runtime/endings.ts';
+import { isCurrent } from '../protocol/selection.ts';
 import { readJob } from '../runtime/job.ts';
 import { readLedger } from '../runtime/ledger-reader.ts';
 import { readResults } from '../results.ts';
@@ -239,16 +240,26 @@ const findByResult = async (
   query: string,
 ): Promise<readonly FoundItem<Sought>[]> => {
   if (output === null) return [];
-  const known: [string, Sought][] = [];
-  const options = { output, dir: directory, lastLines: false };
-  for await (const { item, name, content, parameters } of readResults(options))
-    known.push([item, { ...(name === null ? {} : { name }), content, parameters }]);
-  return findAmong(known, query);
+  const known: [string, Sought & { readonly isCurrent: boolean }][] = [];
+  const options = { output, dir: directory, lastLines: false, unfinished: true };
+  for await (const { item, name, origin, content, parameters, current } of readResults(options))
+    known.push([
+      item,
+      { name, ...(origin === null ? {} : { origin }), content, parameters, isCurrent: current },
+    ]);
+  const found = findAmong(known, query);
+  const current = found.filter(({ state }) => state.isCurrent);
+  return current.length > 0 ? current : found;
 };
 
 const askedItem = async (job: Job, query: string): Promise<Asked> => {
   const open = job.states === null ? [] : findItems(job.states, query);
-  const named = open.length > 0 ? open : await findByResult(job, query);
+  const selection = job.states?.[0]?.selection ?? 0;
+  // An item of an earlier run must not hide the current one of the same name.
+  const isPlain =
+    job.output === null ||
+    (open.length > 0 && open.every(({ state }) => isCurrent(state, selection)));
+  const named = isPlain ? open : await findByResult(job, query);
   const file = named.length > 0 ? null : await idOfFile(query);
   const found = file === null || job.states === null ? named : findItems(job.states, file);
   const quoted = JSON.stringify(printable(query));
@@ -265,7 +276,10 @@ const askedItem = async (job: Job, query: string): Promise<Asked> => {
   }
   const isPrefix = isIdPrefix(query) && found.every(({ item: key }) => key.startsWith(query));
   if (more.length > 0 && !isPrefix) {
-    const names = found.slice(0, 3).map(({ item: key, state }) => printable(state.name ?? key));
+    const isShared = found.every(({ state }) => state.name === item.state.name);
+    const nameOf = ({ name, origin }: Sought): string | null | undefined =>
+      isShared ? (origin ?? name) : name;
+    const names = found.slice(0, 3).map(({ item: key, state }) => printable(nameOf(state) ?? key));
     throw new FlockstepError(
       'E_USAGE',
       `${found.length} items fit ${quoted}: ${names.join(', ')}${found.length > 3 ? ' …' : ''}`,

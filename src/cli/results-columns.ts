@@ -71,6 +71,12 @@ const fixedColumns = (recordOf: Records): Column[] => [
   { name: 'path', value: ({ path }) => path },
 ];
 
+/** A parameter of the same name keeps the name, because scripts rely on it; ours is then in parentheses. */
+const YIELDING_COLUMNS: readonly Column[] = [
+  { name: 'current', value: ({ current }) => (current ? 'yes' : 'no') },
+  { name: 'origin', value: ({ origin }) => origin },
+];
+
 const FOR_PEOPLE = ['input', 'status', 'exit', 'duration', 'last'];
 const BEFORE_PARAMETERS = ['input'];
 const AFTER_PARAMETERS = [
@@ -84,6 +90,7 @@ export const columnsOf = (
   about: {
     readonly wanted: string | undefined;
     readonly isForPeople: boolean;
+    readonly isTerminal?: boolean;
     readonly recordOf: Records;
   },
 ): Column[] => {
@@ -92,6 +99,9 @@ export const columnsOf = (
   for (const { name } of results.flatMap((result) => result.parameters))
     if (name !== '#' && !parameters.has(name))
       parameters.set(name, parameter(name, fixed.has(name) ? `{${name}}` : name));
+  const nameOf = (name: string): string => (parameters.has(name) ? `(${name})` : name);
+  for (const column of YIELDING_COLUMNS)
+    fixed.set(nameOf(column.name), { ...column, name: nameOf(column.name) });
   const columnOf = (name: string): Column => {
     const braced = /^\{(.+)\}$/.exec(name)?.[1] ?? '';
     const column = fixed.get(name) ?? parameters.get(name) ?? parameters.get(braced);
@@ -104,10 +114,16 @@ export const columnsOf = (
     );
   };
   if (about.wanted !== undefined) return about.wanted.split(',').map(columnOf);
-  if (about.isForPeople) return FOR_PEOPLE.map(columnOf);
+  const current = columnOf(nameOf('current'));
+  if (about.isForPeople) {
+    // Lines without a heading keep their five columns, because scripts cut them by number.
+    const isMarked = about.isTerminal === true && results.some((result) => !result.current);
+    return FOR_PEOPLE.map(columnOf).toSpliced(2, 0, ...(isMarked ? [current] : []));
+  }
   return [
     ...BEFORE_PARAMETERS.map(columnOf),
     ...parameters.values(),
     ...AFTER_PARAMETERS.map(columnOf),
+    current,
   ];
 };

@@ -7,7 +7,7 @@ import { readResults, type ItemResult } from '../results.ts';
 import { exportResults } from './export.ts';
 import type { FlagValues } from './flags.ts';
 import { placeOfJob } from './job-place.ts';
-import { printData } from './output.ts';
+import { printData, printWords } from './output.ts';
 import type { Parsed } from './parse.ts';
 import { columnsOf } from './results-columns.ts';
 import { ResultRecords } from './results-records.ts';
@@ -46,28 +46,35 @@ export const placeOfResults = ({ operands: [typed], values, given }: Parsed): Re
 const hasEnded = ({ status }: ItemResult): boolean => status === 'done' || status === 'failed';
 
 const isWanted =
-  ({ failed = false, done = false, all = false }: FlagValues) =>
+  ({ failed = false, done = false, all = false, current = false }: FlagValues) =>
   (result: ItemResult): boolean => {
+    if (current && !result.current) return false;
     if (!hasEnded(result)) return all;
     const { status } = result;
     return failed === done || (status === 'failed' ? failed : done);
   };
 
-/**
- * An input whose content has changed since it was run is another item: only the latest counts. What commands
- * have left for others to run on has no place among the inputs, and names that need not differ.
- */
+/** What people are shown: one content of each file, and the origin in place of a name that several files have. */
 export const latestOfEach = (results: readonly ItemResult[]): ItemResult[] => {
-  const latest = new Map<string, ItemResult>();
-  const isInput = ({ name, parameters }: ItemResult): boolean =>
-    name !== null && parameters.some((parameter) => parameter.name === '#');
-  const begun = ({ startedAt }: ItemResult): number => startedAt ?? Infinity;
-  for (const result of results) {
-    const before = latest.get(result.name ?? '');
-    if (isInput(result) && (before === undefined || begun(before) <= begun(result)))
-      latest.set(result.name ?? '', result);
+  const latest = results.filter(({ superseded }) => !superseded);
+  const origins = new Map<string | null, string>();
+  const shared = new Set<string | null>();
+  for (const { name, origin } of latest) {
+    if (origin === null) continue;
+    if ((origins.get(name) ?? origin) !== origin) shared.add(name);
+    origins.set(name, origin);
   }
-  return results.filter((result) => !isInput(result) || latest.get(result.name ?? '') === result);
+  return latest.map((result) =>
+    result.origin !== null && shared.has(result.name) ? { ...result, name: result.origin } : result,
+  );
+};
+
+const noteOutside = async (results: readonly ItemResult[]): Promise<void> => {
+  const count = results.filter(({ current }) => !current).length;
+  if (count > 0)
+    await printWords(
+      `flockstep: ${count} of these ${count === 1 ? 'is' : 'are'} not among the inputs of the last run (column current); --current leaves them out\n`,
+    );
 };
 
 const print = async (texts: Iterable<string>): Promise<void> => {
@@ -98,10 +105,20 @@ export const results = async (parsed: Parsed): Promise<number> => {
   const isTerminal = process.stdout.isTTY;
   const isData = csv || jsonl;
   const records = new ResultRecords(output);
-  if (values.export !== undefined)
-    return exportResults(values.export, found.filter(hasEnded), { output, dir, records, all });
+  if (values.export !== undefined) {
+    await noteOutside(found.filter(hasEnded));
+    // Of two items with one name, the current one gets the plain directory.
+    const ranked = all.toSorted((a, b) => Number(b.current) - Number(a.current));
+    return exportResults(values.export, found.filter(hasEnded), {
+      output,
+      dir,
+      records,
+      all: ranked,
+    });
+  }
   const columns = columnsOf(found, {
     ...{ wanted, isForPeople: !isData },
+    isTerminal,
     recordOf: (result) => records.of(result),
   });
   if (csv) await print(await csvText(found, columns, isTerminal));
@@ -112,5 +129,6 @@ export const results = async (parsed: Parsed): Promise<number> => {
     const colour = wantsColour(process.env, isTerminal);
     await print(tableText(found, columns, { width, colour }));
   }
+  await noteOutside(found);
   return 0;
 };

@@ -24,6 +24,7 @@ import { dryRun } from './dry-run.ts';
 import { equipped } from './equip.ts';
 import { FiguresTeller } from './figures.ts';
 import type { FlagValues } from './flags.ts';
+import { isCoordination } from './job-place.ts';
 import { lastLines } from './last-lines.ts';
 import { placementOf } from './launcher.ts';
 import { combinedReport, nothingReported, remarks, runLocalMasters } from './local-masters.ts';
@@ -300,12 +301,15 @@ export const runOrMaster = async (parsed: Parsed): Promise<number> => {
   const host = {
     ...{ directory: process.cwd(), processors, randomRun: randomBytes(8).toString('hex') },
     variables: Object.keys(process.env),
+    holdsJob: isCoordination,
   };
   const place = { processors, launched };
   const { settings, told } = equipped(settingsOf(parsed, launched, host), parsed.values, place);
   if (parsed.values['dry-run'] === true) return dryRun(settings, hostOptions(settings, silentLog));
   const isFirst = settings.parent === null && (settings.master.rank ?? 0) === 0;
   if (told !== '' && isFirst && !settings.quiet) await printWords(`flockstep: ${told}\n`);
+  if (settings.master.continuesSelection === true && isFirst && !settings.quiet)
+    await printWords('flockstep: no inputs are given: continuing with those of the last run\n');
   // Whoever started this process has counted it.
   if (settings.parent === null)
     checkResources({ masters: settings.localMasters, workers: settings.master.workers });

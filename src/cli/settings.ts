@@ -64,6 +64,8 @@ export interface HostFacts {
   readonly randomRun: string;
   /** Names of the environment's variables. */
   readonly variables?: readonly string[];
+  /** Whether a coordination directory holds a job; left out: none does. */
+  readonly holdsJob?: (dir: string) => boolean;
 }
 
 const usage = (message: string): never => {
@@ -145,7 +147,7 @@ const STDIN = /^(?:\/dev\/stdin|\/(?:dev|proc\/self)\/fd\/0)$/;
 const inputsOf = ({ input = [] }: FlagValues): string[] =>
   (typeof input === 'string' ? [input] : input).map((path) => (STDIN.test(path) ? '-' : path));
 
-/** What the items are: exactly one of these is given. */
+/** What the items are: at most one of these is given. */
 interface Sources {
   readonly inputs: readonly string[];
   readonly values: ValuesSpec | null;
@@ -185,10 +187,7 @@ const sourcesOfItems = ({ values, operands, command: { name } }: Parsed): Source
   if (table !== undefined) return { ...plain, values: { kind: 'table', file: fileOf(table) } };
   if (inputs.length > 0 || name === 'agent') return plain;
   const at = beginOfSources(operands);
-  if (at < 0)
-    return usage(
-      'which inputs? Give --input with a directory or a list of paths, --each-line or --table with a file, or ::: and values after the command',
-    );
+  if (at < 0) return plain;
   const combinations = operands.slice(at);
   const sources = sourcesOf(combinations).map(({ from, ...source }) => ({
     ...source,
@@ -198,6 +197,19 @@ const sourcesOfItems = ({ values, operands, command: { name } }: Parsed): Source
     return usage('a ::: is followed by no values');
   const spec: ValuesSpec = { kind: 'combinations', sources, endsWithNul };
   return { ...plain, values: spec, command: operands.slice(0, at), combinations };
+};
+
+/** A command line without any input option continues the last selection of the job that is there. */
+const checkNoInputs = (values: FlagValues, holdsJob: boolean): void => {
+  const narrows = (['include', 'exclude', 'watch'] as const).some(
+    (name) => (values[name] ?? false) !== false,
+  );
+  if (!holdsJob || narrows)
+    usage(
+      'which inputs? Give --input with a directory or a list of paths, --each-line or --table with a file, or ::: and values after the command',
+    );
+  if (values.rerun === 'all' || values.rerun === 'changed')
+    usage(`--rerun ${values.rerun} needs the inputs: give the input options too`);
 };
 
 const inputOf = (inputs: readonly string[], directory: string): Settings['input'] => {
@@ -269,7 +281,12 @@ export const settingsOf = (parsed: Parsed, launched: Launched, host: HostFacts):
   const dir =
     values.dir === undefined ? join(output, '.flockstep') : resolve(host.directory, values.dir);
   const callJournal = present(values['call-journal'], '--call-journal');
-  const master = masterOptionsOf(parsed, { words: items.command, place, host });
+  const continuesSelection = !isAgent && inputs.length === 0 && items.values === null;
+  if (continuesSelection) checkNoInputs(values, host.holdsJob?.(dir) ?? false);
+  const master = {
+    ...masterOptionsOf(parsed, { words: items.command, place, host }),
+    ...(continuesSelection ? { continuesSelection } : {}),
+  };
   return {
     input: inputOf(inputs, host.directory),
     inputs: {

@@ -12,7 +12,8 @@ export const RESULTS_COMMAND: CommandSpec = {
   description: [
     'DIR is the output directory of a run or its coordination directory; left out: the working directory or flockstep-out. Works while the job runs. Where .flockstep was removed, what stands under results/ and failures/ is told.',
     'A table on a terminal; elsewhere a line for each item without a heading, columns separated by tabs, nothing cut, - where there is nothing. The order is that of the inputs.',
-    'Columns: input, # (place among the inputs), status, exit, signal, duration (seconds), attempts, host, worker, start, last (last line of the output, of standard error where it failed), reason, out (files), item, path, and each parameter by its name, or as {name} where a column is called so too.',
+    'Columns: input, # (place among the inputs), status, exit, signal, duration (seconds), attempts, host, worker, start, last (last line of the output, of standard error where it failed), reason, out (files), item, path, current (whether the last run with input options has named the item), origin (input directory and path), and each parameter by its name, or as {name} where a column is called so too. Beside a parameter called current or origin these two are (current) and (origin).',
+    'Results of earlier runs stay listed, and a line on standard error gives their number. Of a file that has had several contents, the one that a run found last is listed. Where files of two input directories have one name, input shows their origins.',
   ],
   flags: [...(Object.keys(RESULT_FLAGS) as (keyof typeof RESULT_FLAGS)[]), 'all', 'output', 'dir'],
   meanings: {

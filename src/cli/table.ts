@@ -81,6 +81,7 @@ export const COMMANDS: readonly CommandSpec[] = [
       'Starts N masters on this host, which find each other in the coordination directory, prove its lock, share the inputs, run CMD on each, agree that nothing is left, and stop.',
       PLACEHOLDERS,
       VALUES,
+      'CMD runs only on the items that this command line names. Open or failed items of earlier runs that it does not name are set aside, and count again once a run names them. Without any input option the run continues the items of the last one.',
       'Under a launcher (srun, mpirun, …) with more than one task, it is one master of the run, as `master`.',
       'TERM or INT once: finish what is running, then stop. Twice: stop now. Either way the exit status is 75 and the same command resumes.',
     ],

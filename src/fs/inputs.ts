@@ -150,6 +150,7 @@ export class Inputs {
     if (!('missing' in found) || (located !== 'gone' && located.isOwn)) return found;
     // Only one master reads a list, so the others have not recorded where their copies of its files are.
     const listed = await this.openAmong(item, this.lists.placesOf(name));
+    // What lists name is copied for the hosts that may not see it, so its absence is a failure.
     return 'path' in listed
       ? listed
       : { ...found, isOfOthers: !this.isEmpty && this.lists.isEmpty };

@@ -4,7 +4,7 @@
  */
 import { Readable } from 'node:stream';
 import type { CommandValues } from '../protocol/command.ts';
-import type { OpenedContent, ScanEntry } from '../ports/corpus.ts';
+import type { CorpusPort, FoundInput, OpenedContent, ScanEntry } from '../ports/corpus.ts';
 import { outputLayout } from '../protocol/output-layout.ts';
 import { textOfValues } from '../protocol/values.ts';
 import { hashFile, type ContentFacts, type ContentRefusal } from './content.ts';
@@ -28,8 +28,8 @@ class NoStore extends InputStore {
   private readonly maxBytes: number;
   private readonly paths = new Map<string, string | Buffer>();
 
-  constructor(bytesMax: number) {
-    super({ root: '/dev/null', epoch: '', bytesMax });
+  constructor({ directory, epoch, itemBytesMax: bytesMax = 0 }: CorpusOptions) {
+    super({ root: directory, epoch, bytesMax });
     this.maxBytes = bytesMax;
   }
 
@@ -39,10 +39,28 @@ class NoStore extends InputStore {
     return found;
   }
 
-  override async open(id: string): Promise<OpenedContent> {
-    return { path: String(this.paths.get(id)) };
+  override async open(id: string, name: string | null): Promise<OpenedContent> {
+    const path = this.paths.get(id);
+    return path === undefined ? super.open(id, name) : { path: String(path) };
   }
 }
+
+/** Finds and opens inputs as a run does, but copies none. */
+export const previewCorpus = (options: CorpusOptions): RealCorpus =>
+  new RealCorpus({ ...options, store: new NoStore(options) });
+
+/** What the command of an item is made of; null when its input cannot be opened. */
+export const commandValuesOf = async (
+  corpus: CorpusPort,
+  input: Omit<FoundInput, 'stored'> & { readonly stored?: boolean; readonly adopted?: boolean },
+  output: string,
+): Promise<CommandValues | null> => {
+  const text = textOfValues(input.parameters);
+  const opened =
+    text === null ? await corpus.open({ adopted: false, stored: false, ...input }) : { path: text };
+  if (!('path' in opened)) return null;
+  return { ...input, path: opened.path, out: `${output}/${outputLayout.out(input.id, 1)}` };
+};
 
 /** Lists that come once are kept here, since they are looked at twice. */
 const repeatable = async (sources: readonly InputSource[]): Promise<() => InputSource[]> => {
@@ -68,10 +86,7 @@ export const preview = async (options: PreviewOptions, count: number): Promise<P
   const { output, itemBytesMax = 0 } = options;
   const inputs = await repeatable([options.input].flat());
   const corpusOf = (bytesMax: number): RealCorpus =>
-    new RealCorpus({
-      ...options,
-      ...{ epoch: '', input: inputs(), itemBytesMax: bytesMax, store: new NoStore(bytesMax) },
-    });
+    previewCorpus({ ...options, epoch: '', input: inputs(), itemBytesMax: bytesMax });
   const refused: Refused[] = [];
   let items = 0;
   const hasFiles = (options.values ?? null) === null;
@@ -90,13 +105,8 @@ export const preview = async (options: PreviewOptions, count: number): Promise<P
       if (entry.reason === 'too-large') items -= 1;
     }
     if (entry.kind !== 'input') continue;
-    const { id, name, parameters, stored = false } = entry.input;
-    const text = textOfValues(parameters);
-    const opened =
-      text === null ? await corpus.open({ id, name, adopted: false, stored }) : { path: text };
-    if (!('path' in opened)) continue;
-    const out = `${output}/${outputLayout.out(id, 1)}`;
-    first.push({ ...entry.input, path: opened.path, out });
+    const values = await commandValuesOf(corpus, entry.input, output);
+    if (values !== null) first.push(values);
   }
   return { items: hasFiles ? items : seen, first, refused };
 };

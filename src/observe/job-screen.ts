@@ -17,6 +17,7 @@ import {
 } from './job-tables.ts';
 import { headline, paceText } from './job-text.ts';
 import { bar } from './progress.ts';
+import { withinSelection } from './selection-text.ts';
 
 export interface Size {
   readonly columns: number;
@@ -94,11 +95,11 @@ export const shared = (room: number, hosts: number, failures: number): [number, 
 };
 
 const progressLine = (status: Status): string => {
-  const { done, committing, failed, items } = status.items;
+  const { done, committing, failed, items } = withinSelection(status.items);
   const ended = done + committing + failed;
   const failures = failed === 0 ? '' : `, ${failed} failed`;
   const pace = paceText(status);
-  return `${bar(ended, items)} ${ended} of ${items} items${failures}${pace === '' ? '' : `, ${pace}`}`;
+  return `${bar(ended, items)} ${ended} of ${status.incomplete === true ? 'at least ' : ''}${items} items${failures}${pace === '' ? '' : `, ${pace}`}`;
 };
 
 const endLines = ({ status, results }: JobScreen): Line[] => {

@@ -16,6 +16,7 @@ import {
   type HostRow,
   type Master,
 } from './job-tables.ts';
+import { outsideLines, withinSelection } from './selection-text.ts';
 import { plural, printable } from './text.ts';
 
 const STATES: Readonly<Record<Status['state'], string>> = {
@@ -47,13 +48,14 @@ export const paceText = ({ itemsPerSecond = 0, secondsLeft }: Status): string =>
 };
 
 const itemsLine = (status: Status): string => {
-  const { done, committing, failed, pending, leased, items } = status.items;
+  const { done, committing, failed, pending, leased, items } = withinSelection(status.items);
   // Decided, also when nobody files it now: whoever resumes the job does, and runs none of them again.
   const ended = done + committing;
   const left = pending + leased;
   const pace = paceText(status);
   const how = pace === '' ? '' : `; ${pace}`;
-  return `  items  ${ended} done, ${failed} failed, ${left} left of ${items}${how}`;
+  const least = status.incomplete === true ? 'at least ' : '';
+  return `  items  ${ended} done, ${failed} failed, ${least}${left} left of ${least}${items}${how}`;
 };
 
 /** Of the newest proof; null: there is none. */
@@ -125,6 +127,7 @@ export const statusText = (status: Status, columns: number): string => {
   return [
     headline(status),
     itemsLine(status),
+    ...outsideLines(status.items).map((line) => `         ${line}`),
     `  lock   ${lockText(proof)}`,
     ...(abort === null ? [] : [`  ended  by master ${abort.rank}, ${abort.code}: ${abort.text}`]),
     ...(isTold ? tableLines(hostRows(masters), columns) : []),

@@ -8,6 +8,7 @@
  */
 import { leftText, TimeLeft } from '../protocol/time-left.ts';
 import type { MasterEvent } from '../runtime/options.ts';
+import { withinSelection } from './selection-text.ts';
 import { duration, paint, plural, printable } from './text.ts';
 
 export type ProgressMode = 'live' | 'lines' | 'none';
@@ -75,13 +76,26 @@ export const counterLine = (
   elapsedMs: number,
   leftMs: number | null = null,
 ): string => {
-  const { items, done, failed, running } = counters;
+  const { items, done, failed, running } = withinSelection(counters);
   const ended = done + failed;
   const rate = elapsedMs < 500 ? '' : `, ${((ended / elapsedMs) * 1000).toFixed(1)}/s`;
   const failures = failed === 0 ? '' : `, ${failed} failed`;
   const left = leftMs === null ? '' : `, ${leftText(leftMs)}`;
   const now = running === undefined ? '' : `, ${running} running`;
   return `${bar(ended, items)} ${ended}/${items} items${failures}${left}${now}${rate}, ${duration(elapsedMs / 1000)}`;
+};
+
+const changedLine = ({
+  finished,
+  before,
+  edited = [],
+}: Extract<MasterEvent, { kind: 'command-changed' }>): string => {
+  const keep = `${plural(finished, 'finished item')} ${finished === 1 ? 'keeps its result' : 'keep their results'}`;
+  const change =
+    edited.length === 0
+      ? `the command has changed: ${keep} of ${JSON.stringify(printable(before.slice(0, COMMAND_SHOWN)))}`
+      : `${printable(edited.join(', '))} ${edited.length === 1 ? 'has' : 'have'} changed: ${keep} from before the change`;
+  return `${change}; --rerun changed runs them again`;
 };
 
 /** One line for an event that people should read, or null. */
@@ -123,7 +137,7 @@ export const eventLine = (event: MasterEvent): string | null => {
     case 'imported':
       return `${plural(event.found, 'input')} found, ${event.added} new`;
     case 'command-changed':
-      return `the command has changed: ${plural(event.finished, 'finished item')} ${event.finished === 1 ? 'keeps its result' : 'keep their results'} of ${JSON.stringify(printable(event.before.slice(0, COMMAND_SHOWN)))}; --rerun changed runs them again`;
+      return changedLine(event);
     case 'attempt-failed': {
       const verdict = event.final ? 'failed' : 'failed, and will be tried again';
       return `${printable(event.name ?? event.item.slice(0, 12))} ${verdict}: ${printable(event.reason)}`;

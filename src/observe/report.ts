@@ -74,6 +74,9 @@ export const reportOf = (outcome: MasterOutcome, context: ReportContext): Report
     published: summary.done,
     failed: summary.failed,
     remaining: Math.max(0, summary.items - summary.done - summary.failed),
+    ...(summary.setAside === undefined ? {} : { setAside: summary.setAside }),
+    ...(summary.earlier === undefined ? {} : { earlier: summary.earlier }),
+    ...(summary.incomplete === true ? { incomplete: true } : {}),
     failedItems: summary.failedItems.map(({ item, name, reason }) => ({ item, name, reason })),
     refusedInputs: statistics
       .flatMap(({ refused = [] }) => refused)

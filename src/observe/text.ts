@@ -4,6 +4,7 @@
  */
 import { ERRORS, type ErrorCode } from '../errors.ts';
 import type { Report } from './report.ts';
+import { outsideLines } from './selection-text.ts';
 import { duration, plural, printable, shellWords } from './words.ts';
 
 export { duration, plural, printable, shellWords };
@@ -72,12 +73,13 @@ const refusedIn = (report: Report): number =>
   report.perMaster.reduce((sum, master) => sum + master.refusedInputs, 0);
 
 /** How far a job is that has not come to its end. */
-const stateOf = ({ published, failed, remaining }: Report): string =>
-  `${published} done${failed === 0 ? '' : `, ${failed} failed`}, ${remaining} left`;
+const stateOf = ({ published, failed, remaining, incomplete }: Report): string =>
+  `${published} done${failed === 0 ? '' : `, ${failed} failed`}, ${incomplete === true ? 'at least ' : ''}${remaining} left`;
 
 type Verdict = readonly ['red' | 'green' | 'yellow', string, string?];
 
-const verdictOf = (report: Report): Verdict => {
+const verdictOf = ({ earlier = 0, ...whole }: Report): Verdict => {
+  const report = { ...whole, items: whole.items - earlier, published: whole.published - earlier };
   const { error, exitCode, failed, items, published } = report;
   if (error !== null) {
     const state = report.view === null ? '' : `: ${stateOf(report)}`;
@@ -211,6 +213,7 @@ export const textReport = (report: Report, context: TextContext): string => {
   return [
     headline(report, context.colour),
     ...errorRows(report, context),
+    ...outsideLines(report).map((line) => `  ${line}`),
     ...refusedRows(report),
     ...failedRows(report, context),
     ...(isJoined && report.published + report.failed > 0 ? [`results:          ${results}`] : []),

@@ -96,7 +96,7 @@ export type Request =
   | { readonly kind: 'retry'; readonly item: string }
   | { readonly kind: 'supersede'; readonly item: string }
   | {
-      readonly kind: 'release' | 'revoke';
+      readonly kind: 'release' | 'revoke' | 'withdraw';
       readonly item: string;
       readonly token: number;
     };
@@ -248,6 +248,7 @@ const prepareOne = (draft: Draft, request: Request, operations: Operation[]): Ou
     case 'fail':
     case 'release':
     case 'revoke':
+    case 'withdraw':
     case 'miss':
       return prepareMove(draft, request, operations);
   }

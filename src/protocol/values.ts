@@ -10,6 +10,10 @@ import type { Parameters } from './lease.ts';
 /** The parameter that says the item's place among the inputs, from 1. */
 export const PLACE = '#';
 
+/** Infinity for an item that has no place among the inputs. */
+export const placeOf = (parameters: Parameters = []): number =>
+  Number(parameters.find(({ name }) => name === PLACE)?.value ?? Infinity);
+
 /** None where the item is a file. */
 export const valuesOf = (parameters: Parameters = []): Parameters =>
   parameters.filter(({ name }) => name !== PLACE);

@@ -20,6 +20,7 @@ import type { NewItem } from '../protocol/ledger-requests.ts';
 import type { WorkCounters } from './attempt.ts';
 import type { Ledger } from './ledger.ts';
 import type { Selector } from './ledger-selector.ts';
+import { OlderContents } from './older-contents.ts';
 import type { MasterEvent } from './options.ts';
 import { repeated } from './patience.ts';
 
@@ -79,8 +80,7 @@ export class InputImport {
   /** Of a look that was shared: whether the others have to be asked what they saw. */
   private isShared: Share | null = null;
   private readonly refused = new Set<string>();
-  /** By the origin of a watched file: the item of the content that it had last. */
-  private readonly watched = new Map<string, string>();
+  private readonly older: OlderContents;
   private firstPauseMs: number | null = null;
   /** A watched directory has been looked at for long enough to know what it held at the start. */
   hasWatched = false;
@@ -92,6 +92,7 @@ export class InputImport {
 
   constructor(context: ImportContext) {
     this.context = context;
+    this.older = new OlderContents(context.ledger.inputs);
     const sources = context.corpus.sources?.() ?? null;
     if (sources === null) return;
     const digest = new TextsDigest();
@@ -299,29 +300,19 @@ export class InputImport {
   }
 
   private async flush(): Promise<void> {
-    const { ledger, counters, nudge } = this.context;
+    const { ledger, corpus, counters, nudge } = this.context;
     const items = this.batch.map(newItemOf);
     this.batch = [];
     if (items.length === 0) return;
     const { added, again } = await ledger.add(items, this.ending.signal);
     counters.imported += added + again;
     this.added += added;
-    if (this.firstPauseMs !== null) await this.supersedeOlder(items);
+    const withdrawn = await this.older.withdrawFailed(items);
+    await Promise.all(
+      withdrawn.map(async ({ item, token }) => corpus.supersede?.(item, token + 1)),
+    );
+    if (this.firstPauseMs !== null) await this.older.supersede(items);
     nudge();
-  }
-
-  /** A watched file may have several contents in one selection; only the last one is current. */
-  private async supersedeOlder(items: readonly NewItem[]): Promise<void> {
-    const { inputs } = this.context.ledger;
-    const older: string[] = [];
-    for (const item of items) {
-      // Other files may have the same content, and so the same item.
-      if (item.origin === undefined || item.isNamed !== true || !inputs.identity.isNamed) continue;
-      const [before, now] = [this.watched.get(item.origin), inputs.keyOf(item)];
-      if (before !== undefined && before !== now) older.push(before);
-      this.watched.set(item.origin, now);
-    }
-    await Promise.all(older.map((item) => inputs.supersede(item)));
   }
 
   /** What all masters found and added; of a watched input what this one did since it last told. */

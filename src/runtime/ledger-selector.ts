@@ -16,6 +16,7 @@ import type { NewItem, Outcome, Request } from '../protocol/ledger-requests.ts';
 import { chunksOf, isNewItem } from '../protocol/new-items.ts';
 import { heldResult } from '../protocol/result.ts';
 import { hasResult, isSelected, operationFor, type RerunRule } from '../protocol/selection.ts';
+import type { IdentityRule } from './job.ts';
 import type { LedgerOptions } from './ledger-types.ts';
 
 export interface Added {
@@ -26,14 +27,6 @@ export interface Added {
 }
 
 type Tally = { -readonly [K in keyof Added]: number };
-
-/** How a job tells inputs of equal content apart. */
-export interface IdentityRule {
-  /** False: they are one item. */
-  readonly isNamed: boolean;
-  /** By their names, where a job of this format goes by their origins. */
-  readonly byName: boolean;
-}
 
 export type SelectorOptions = Pick<
   LedgerOptions,
@@ -97,15 +90,13 @@ export class Selector {
 
   /** Every failed item of the selection is run again, with all its attempts. */
   async retryFailed(): Promise<void> {
-    const asked = this.states.flatMap(({ shard, failed }) =>
-      [...failed].map((item) => this.ledger.submit(shard, { kind: 'retry', item })),
-    );
-    await Promise.all(asked);
+    const items = this.states.flatMap(({ failed }) => [...failed]);
+    await Promise.all(items.map((item) => this.submit({ kind: 'retry', item })));
   }
 
-  /** The watched file of this item has a newer content. */
-  async supersede(item: string): Promise<void> {
-    await this.ledger.submit(this.shardOf(item).shard, { kind: 'supersede', item });
+  /** To the shard of the request's item. */
+  submit(request: Extract<Request, { item: string }>): Promise<Outcome> {
+    return this.ledger.submit(this.shardOf(request.item).shard, request);
   }
 
   /** The key under which an input stands in the ledger, as far as the logs were read. */
@@ -128,7 +119,7 @@ export class Selector {
     };
   }
 
-  private get states(): ShardState[] {
+  get states(): ShardState[] {
     return this.ledger.logs.map(({ state }) => state);
   }
 
@@ -265,7 +256,7 @@ export class Selector {
     );
   }
 
-  private stateOf(item: string): ItemState | undefined {
+  stateOf(item: string): ItemState | undefined {
     return this.shardOf(item).items.get(item);
   }
 

@@ -31,7 +31,7 @@ import {
 } from '../protocol/ledger-summary.ts';
 import { SHARDS_MAX, SNAPSHOT_EVERY_DEFAULT, VISIBILITY_PATIENCE_MS } from '../protocol/limits.ts';
 import { Company, mayWait } from './company.ts';
-import { isIdentifiedByName, readJob } from './job.ts';
+import { identityRuleOf, readJob } from './job.ts';
 import { Claims, type Wish } from './ledger-claims.ts';
 import { Homes } from './ledger-homes.ts';
 import { LostLeases, type LeaseName } from './ledger-losses.ts';
@@ -143,8 +143,7 @@ export class Ledger {
       await this.#ports.directory.makeDirectory(layout.locks(epoch));
       const job = this.#options.origin === undefined ? await readJob(this.#ports, epoch) : null;
       const origin = this.#options.origin ?? job?.incarnation ?? '';
-      if (job !== null)
-        this.inputs.identity = { isNamed: job.items === 'named', byName: isIdentifiedByName(job) };
+      if (job !== null) this.inputs.identity = identityRuleOf(job);
       const isNew = this.#members.has(origin) && this.isFounder;
       const isPutOff = isNew || isFollower(this.#rank);
       for (const log of this.#logs)

@@ -117,6 +117,9 @@ const manyResults = (): ItemResult[] => {
     free[lane] = (free[lane] ?? 0) + durationMs + 5;
     const isFailed = index % 97 === 0;
     return {
+      origin: null,
+      current: true,
+      superseded: false,
       ...{ item: index.toString(16).padStart(64, '0'), content: '', parameters: [], signal: null },
       ...{ name: `family-${index % 37}/case-${index}.smt2`, status: isFailed ? 'failed' : 'done' },
       ...{ reason: isFailed ? 'exit status 1' : '', exitStatus: isFailed ? 1 : 0, timedOut: false },

@@ -20,6 +20,8 @@ const ARROWS: Readonly<Record<string, readonly string[]>> = {
   schema: ['errors'],
   // The one place that puts the real ports together.
   host: ['errors', 'defaults', 'protocol', 'ports', 'fs', 'runtime', 'workers', 'schema'],
+  // What a run would do.
+  preview: ['protocol', 'ports', 'fs', 'runtime', 'workers', 'host'],
   // What programs may leave out.
   defaults: ['protocol', 'runtime'],
   agent: ['errors', 'assert', 'protocol', 'ports', 'runtime'],
@@ -42,6 +44,7 @@ const ARROWS: Readonly<Record<string, readonly string[]>> = {
     'host',
     'agent',
     'results',
+    'preview',
     'report',
   ],
   index: [

@@ -25,6 +25,9 @@ const result = (name: string, about: Partial<ItemResult> = {}): ItemResult => ({
   ...{ reason: '', exitStatus: 0, signal: null, timedOut: false, finding: null, attempts: 1 },
   ...{ startedAt: 1_700_000_000_000, durationMs: 1500, host: 'h', worker: 1, stdoutBytes: 0 },
   ...{ stderrBytes: 0, lastLine: '', path: null },
+  origin: null,
+  current: true,
+  superseded: false,
   ...about,
 });
 const columns = (results: readonly ItemResult[], wanted?: string, isForPeople = false) =>
@@ -70,14 +73,19 @@ test('parameters are columns, and keep apart from those of the same name', () =>
   assert.throws(() => columns(results, 'speed'), /no "speed" among input, .*rate/);
 });
 
-test('of an input that has changed the latest item counts, of what commands left each', () => {
-  const parameters = [{ name: '#', value: '1' }];
-  const old = result('x', { parameters, startedAt: 1 });
-  const mended = result('x', { parameters, startedAt: 2 });
-  const waiting = result('x', { parameters, startedAt: null, status: 'waiting' });
-  const left = [result('crash', { startedAt: 1 }), result('crash', { startedAt: 2 })];
-  assert.deepEqual(latestOfEach([mended, old, ...left]), [mended, ...left]);
-  assert.deepEqual(latestOfEach([waiting, mended, old]), [waiting]);
+test('superseded results are left out, and files of one name are shown by their origins', () => {
+  const old = result('x', { origin: 'b1/x', superseded: true });
+  const files = ['b1/x', 'b2/x', 'b2/y'].map((origin) => result(origin.slice(3), { origin }));
+  const left = [result('crash'), result('crash')];
+  const shown = latestOfEach([old, ...files, ...left]).map(({ name }) => name);
+  assert.deepEqual(shown, ['b1/x', 'b2/x', 'y', 'crash', 'crash']);
+});
+
+test('a parameter called current keeps its column, beside the one of the selection', () => {
+  const results = [result('5', { parameters: [{ name: 'current', value: '5' }], current: false })];
+  const [first] = results as [ItemResult];
+  const cells = columns(results, 'current,(current)').map((column) => column.value(first));
+  assert.deepEqual(cells, ['5', 'no']);
 });
 
 test('a table fits the terminal, and no text of a user controls it', () => {

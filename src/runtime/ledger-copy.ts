@@ -1,0 +1,50 @@
+/**
+ * A job's ledger in memory, as a master that began a run now would have it. A dry run selects items in this
+ * copy with the code of a real run, so the two cannot disagree.
+ */
+import { invariant } from '../assert.ts';
+import { applyTransaction, type ShardState } from '../protocol/ledger.ts';
+import { prepare, type Outcome, type Request, type Writer } from '../protocol/ledger-requests.ts';
+import { TRANSACTION, type Transaction } from '../protocol/records.ts';
+import type { Log } from '../ports/log.ts';
+import type { SelectorLedger } from './ledger-selector.ts';
+
+const NOBODY = '0'.repeat(32);
+
+const applyRequest = (state: ShardState, writer: Writer, request: Request): Outcome => {
+  const prepared = prepare(state, writer, [request]);
+  const [outcome] = prepared.ok ? prepared.outcomes : [];
+  invariant(prepared.ok && outcome !== undefined, 'the only member of the newest view may write');
+  if (prepared.operations.length === 0) return outcome;
+  const applied = applyTransaction(state, {
+    schema: TRANSACTION.schema as Transaction['schema'],
+    epoch: state.epoch,
+    shard: state.shard,
+    number: state.number + 1,
+    previous: state.last,
+    view: writer.view,
+    incarnation: writer.incarnation,
+    nonce: NOBODY,
+    operations: prepared.operations,
+    digest: '',
+  });
+  invariant(applied.ok, 'what was prepared for a state can be applied to it');
+  return outcome;
+};
+
+/** Changes `states` in place. `view` is above every view of the job. */
+export const ledgerCopy = (
+  states: readonly ShardState[],
+  { view, selection }: { readonly view: number; readonly selection: number },
+  log: Log,
+): SelectorLedger => {
+  const writer = { incarnation: NOBODY, view, members: [NOBODY], selection };
+  for (const state of states) applyRequest(state, writer, { kind: 'fence' });
+  return {
+    log,
+    logs: states.map((state) => ({ state })),
+    readAll: () => Promise.resolve(),
+    submit: (shard, request) =>
+      Promise.resolve(applyRequest(states[shard] as ShardState, writer, request)),
+  };
+};
