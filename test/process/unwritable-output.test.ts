@@ -106,7 +106,7 @@ test('every command has a row in the table of this test', () => {
 test('every command fails when its standard output is a full device', async (t) => {
   const { path } = await groundWithJob(t);
   for (const words of isLong ? [...jsonLines, ...plainLines, ...otherLines] : jsonLines)
-    await t.test(words.join(' '), async (each) => {
+    await t.test(words.join(' '), { timeout: 60_000 }, async (each) => {
       const ended = await runPrinting(each, words, { cwd: path, before: TO_FULL_DEVICE });
       assertOneLine(withoutVerdict(words, ended), 75, 'write to standard output: ENOSPC');
     });
@@ -115,7 +115,7 @@ test('every command fails when its standard output is a full device', async (t) 
 test('every command fails when its standard output is cut by a short write', async (t) => {
   const ground = await groundWithJob(t);
   for (const words of [...plainLines, ...otherLines, ...(isLong ? jsonLines : [])])
-    await t.test(words.join(' '), async (each) => {
+    await t.test(words.join(' '), { timeout: 60_000 }, async (each) => {
       const file = nearlyFull(ground, 'stdout', 1);
       const before = `${LIMITED}; exec >>stdout`;
       const ended = await runPrinting(each, words, { cwd: ground.path, before });
