@@ -168,7 +168,7 @@ const forItem = (items: number, count: (items: number) => number): number => {
   return Math.max(0, count(items) - few) / (items - FEW);
 };
 
-const TRACE = ['-f', '--seccomp-bpf', '-c', '-e', 'trace=fsync,fdatasync,syncfs', '-o'];
+const TRACE = ['-f', '--seccomp-bpf', '-c', '-e', 'trace=fsync,fdatasync', '-o'];
 
 const countSyncs = (ground: Ground, contestant: Contestant, items: number): number => {
   const told = join(ground.scratch, 'syncs');

@@ -79,7 +79,7 @@ const itemsMethod = ({ rounds }: ItemsPart): string =>
     `- ${COMMANDS[0].name} reads its input and prints a line, and takes next to no time. The others are \`sleep\`.`,
     '- Processor ms: processor time for an item, of all processes, the command included.',
     `- The start and the end of a run are taken off: a run of ${FEW} items shows them.`,
-    '- Syncs (`fsync`, `fdatasync`, `syncfs`), files that stay and requests are for an item. Requests are what the kernel asks a file system that is mounted through FUSE, as it would ask a file server, those of the command included.',
+    '- Syncs (`fsync`, `fdatasync`), files that stay and requests are for an item. Requests are what the kernel asks a file system that is mounted through FUSE, as it would ask a file server, those of the command included.',
     '- Syncs are counted under `strace`, which slows the run. Results are grouped by time, so a run at full speed needs fewer.',
     '- What flockstep needs beyond the command is spread over three processes (`perf record` of 5 000 items, start included). The master hashes each input and writes its lease and result: 0.6 ms, and 0.3 ms in the threads in which Node compiles and collects garbage. The worker host captures the output: 0.4 ms. A starter starts the command: 0.2 ms. No function has a tenth of that. Node compiles the code of each master anew, so more masters on one host cost more: use one, with more workers.',
     '- The start and the end of a job take some 130 syncs besides, for its directories and for the probes of the file system.',

@@ -51,7 +51,7 @@ import { LatestEndings, type Ending } from './runtime/endings.ts';
 import { latestView } from './runtime/gc.ts';
 import { readJob } from './runtime/job.ts';
 import { readLedger } from './runtime/ledger-reader.ts';
-import { readFiled, readTables } from './runtime/result-tables.ts';
+import { isLaterAttempt, readFiled, readTables } from './runtime/result-tables.ts';
 import { lookAtMembers } from './runtime/signs-of-life.ts';
 import { readSources } from './runtime/source-catalog.ts';
 
@@ -158,6 +158,8 @@ interface TableRow {
   readonly path: string;
   readonly last: string;
   readonly isTruncated: boolean;
+  /** The command left nothing: the line is there only to supersede older ones. */
+  readonly isEmpty: boolean;
 }
 
 /** By attempt the table in which its result stands, and its last line; it has a file of its own otherwise. */
@@ -169,9 +171,9 @@ const pathOf = (
   state: ItemState,
   { ending, tables }: { readonly ending: Ending | undefined; readonly tables: Tables },
 ): string | null => {
-  const table = tables.get(keyOf(item, state.grants))?.path;
+  const { path: table, isEmpty = false } = tables.get(keyOf(item, state.grants)) ?? {};
   if (state.phase !== 'failed')
-    return state.record === '' ? null : (table ?? outputLayout.result(item));
+    return state.record === '' || isEmpty ? null : (table ?? outputLayout.result(item));
   const failure = table ?? outputLayout.failure(item);
   // It has failed because its masters died: no attempt has ended.
   if (ending === undefined && (lossesAlone(state) ?? 0) > 0) return failure;
@@ -249,9 +251,12 @@ const markSuperseded = (
 /** What the files under `results/` and `failures/` tell: of each item what was begun last. */
 const readOutput = (root: string, lastLines: LastLines): ItemResult[] => {
   const latest = new Map<string, ItemResult>();
+  const attempts = new Map<string, { epoch: string; token: number; startedAt: number }>();
   for (const { result, path } of readFiled(openForReading(root))) {
-    const { item, reason, startedAt = 0 } = result;
-    if ((latest.get(item)?.startedAt ?? -1) > startedAt) continue;
+    const { item, reason, epoch, token, startedAt = 0 } = result;
+    const known = attempts.get(item);
+    if (known !== undefined && isLaterAttempt(known, result)) continue;
+    attempts.set(item, { epoch, token, startedAt });
     const about = { ...(reason === undefined ? {} : { reason }), last: lastLines.of(result) };
     const status = reason === undefined ? 'done' : 'failed';
     const ending = { result: attemptIn(result), ...about };
@@ -311,6 +316,7 @@ const readJobResults = async (
         path,
         last: lastLines.of(result),
         isTruncated: speakerOf(result).truncated === true,
+        isEmpty: result.stdout.bytes + result.files.length === 0 && result.finding === undefined,
       });
   const hosts = new Map(view.members.map(({ incarnation, host }) => [incarnation, host]));
   const isHeld = unfinished && states.some(({ leased }) => leased.size > 0);

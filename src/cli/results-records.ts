@@ -2,7 +2,7 @@
 import { dirname } from 'node:path';
 import { openForReading } from '../fs/open.ts';
 import { openResult, RESULT_BYTES_MAX, type Result } from '../protocol/result.ts';
-import { readTables } from '../runtime/result-tables.ts';
+import { isLaterAttempt, readTables } from '../runtime/result-tables.ts';
 import type { ItemResult } from '../results.ts';
 
 export class ResultRecords {
@@ -27,11 +27,16 @@ export class ResultRecords {
   private tableOf(folder: string): Map<string, Uint8Array> {
     const known = this.tables.get(folder);
     if (known !== undefined) return known;
-    const newest = new Map<string, { bytes: Uint8Array; startedAt: number }>();
+    const newest = new Map<
+      string,
+      { bytes: Uint8Array; epoch: string; token: number; startedAt: number }
+    >();
     const asked = folder === 'failures' ? 'failures' : 'results';
     for (const { result, bytes } of readTables(this.output, null, asked)) {
-      const { item, startedAt = 0 } = result;
-      if ((newest.get(item)?.startedAt ?? 0) <= startedAt) newest.set(item, { bytes, startedAt });
+      const { item, epoch, token, startedAt = 0 } = result;
+      const known = newest.get(item);
+      if (known === undefined || !isLaterAttempt(known, result))
+        newest.set(item, { bytes, epoch, token, startedAt });
     }
     const table = new Map([...newest].map(([item, { bytes }]) => [item, bytes]));
     this.tables.set(folder, table);

@@ -12,6 +12,7 @@ import { dirname } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { errnoOf, storeError } from '../errors.ts';
+import type { ContentFacts, ContentRefusal } from '../ports/output-files.ts';
 import { contentDigest } from '../protocol/content.ts';
 import { OWN_PATIENCE_MS } from '../protocol/limits.ts';
 import { createOwnFile, fsyncDescriptor, unlinkQuietly } from './durable.ts';
@@ -22,18 +23,7 @@ const readAsync = promisify(read);
 const writeAsync = promisify(write);
 const closeAsync = promisify(close);
 
-export interface ContentFacts {
-  readonly kind: 'content';
-  readonly sha256: string;
-  readonly bytes: number;
-  /** Names of the file; more than one means that somebody else may change what is in it. */
-  readonly links: number;
-}
-
-export interface ContentRefusal {
-  readonly kind: 'absent' | 'unreadable' | 'too-large' | 'not-a-file';
-  readonly text: string;
-}
+export type { ContentFacts, ContentRefusal };
 
 export interface ContentOptions {
   readonly maxBytes: number;

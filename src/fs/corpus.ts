@@ -3,12 +3,12 @@
  *
  *   inputs.ts     found, shared, refused, opened
  *   values.ts     items that are no files: found and refused
- *   attempts.ts   what a command leaves, until it is sealed
- *   publication.ts, result-files.ts, result-table.ts   results made visible
+ *   commit/result-store.ts   what a command leaves, until it is a durable result
  *   kept.ts       contents brought while the job goes on
  *
  * Guarantee: no path of this host enters a record, unless somebody has named an input by it.
  */
+import { ResultStore } from '../commit/result-store.ts';
 import {
   ITEM_BYTES_MAX_DEFAULT,
   OUTPUT_BYTES_MAX_DEFAULT,
@@ -19,23 +19,17 @@ import type {
   EnteredJob,
   OpenedContent,
   OpenedItem,
-  OutputFile,
   ScanEntry,
   ScanShare,
-  SpooledStreams,
 } from '../ports/corpus.ts';
 import { catalogInMemory, type SourceCatalog } from '../ports/sources.ts';
 import { outputLayout } from '../protocol/output-layout.ts';
-import { Attempts } from './attempts.ts';
-import { GroupSync } from './group-sync.ts';
 import type { Patterns } from './input-selection.ts';
 import type { InputSource } from './input-source.ts';
 import { InputStore, openOwn } from './input-store.ts';
 import { Inputs } from './inputs.ts';
 import { KeptContents, type Kept } from './kept.ts';
-import { Publication } from './publication.ts';
-import { ResultFiles } from './result-files.ts';
-import { ResultTable } from './result-table.ts';
+import { RealOutputFiles } from './output-files.ts';
 import { whyNoRoom } from './room.ts';
 import type { Values } from './values.ts';
 
@@ -73,16 +67,23 @@ export interface CorpusOptions {
   readonly remark?: (text: string) => void;
 }
 
-export class RealCorpus implements CorpusPort {
+export class RealCorpus extends ResultStore implements CorpusPort {
   private readonly output: string;
   private readonly inputs: Inputs;
   private readonly values: Values | null;
   private readonly catalog: SourceCatalog;
-  private readonly attempts: Attempts;
-  private readonly publication: Publication;
   private readonly kept: KeptContents;
 
   constructor(options: CorpusOptions) {
+    super(new RealOutputFiles(options.output), {
+      epoch: options.epoch,
+      results: options.results ?? 'files',
+      budgets: {
+        outputFilesMax: options.outputFilesMax ?? OUTPUT_FILES_MAX_DEFAULT,
+        outputBytesMax: options.outputBytesMax ?? OUTPUT_BYTES_MAX_DEFAULT,
+        outputFileBytesMax: options.outputFileBytesMax ?? Number.MAX_SAFE_INTEGER,
+      },
+    });
     const { epoch, directory, output, input } = options;
     const bytesMax = options.itemBytesMax ?? ITEM_BYTES_MAX_DEFAULT;
     this.output = output;
@@ -101,17 +102,6 @@ export class RealCorpus implements CorpusPort {
       },
       options.store ?? new InputStore({ root: directory, epoch, bytesMax }),
     );
-    const group = new GroupSync();
-    const budgets = {
-      outputFilesMax: options.outputFilesMax ?? OUTPUT_FILES_MAX_DEFAULT,
-      outputBytesMax: options.outputBytesMax ?? OUTPUT_BYTES_MAX_DEFAULT,
-      outputFileBytesMax: options.outputFileBytesMax ?? Number.MAX_SAFE_INTEGER,
-    };
-    this.attempts = new Attempts(output, budgets, group);
-    const files = new ResultFiles(output, { epoch, group });
-    const isTable = options.results === 'table';
-    const place = isTable ? new ResultTable(output, { epoch, group, files }) : files;
-    this.publication = new Publication(output, place);
     this.kept = new KeptContents(output, bytesMax);
   }
 
@@ -137,71 +127,11 @@ export class RealCorpus implements CorpusPort {
       : this.inputs.open(item);
   }
 
-  stage(item: string, token: number): Promise<string> {
-    return this.attempts.stage(item, token);
-  }
-
-  inventory(item: string, token: number): Promise<{ files: OutputFile[] } | { refused: string }> {
-    return this.attempts.inventory(item, token);
-  }
-
-  seal(
-    item: string,
-    token: number,
-    _files: readonly OutputFile[],
-    record: Uint8Array,
-    isHeld = false,
-  ): Promise<void> {
-    return this.attempts.seal(item, token, record, isHeld);
-  }
-
-  spool(item: string, token: number): string {
-    return this.attempts.spool(item, token);
-  }
-
-  spooled(item: string, token: number): Promise<SpooledStreams> {
-    return this.attempts.spooled(item, token);
-  }
-
-  async publishFailure(item: string, token: number, record: Uint8Array): Promise<void> {
-    await this.attempts.seal(item, token, record, true);
-    return this.publication.publishFailure(item, token, record);
-  }
-
-  supersede(item: string, token: number): Promise<void> {
-    return this.publication.supersede(item, token);
-  }
-
-  publish(
-    item: string,
-    token: number,
-    recordSha256: string,
-    held?: Uint8Array,
-  ): Promise<'published' | 'duplicate' | 'missing'> {
-    return this.publication.publish(item, token, recordSha256, held);
-  }
-
-  settle(): Promise<void> {
-    return this.publication.settle();
-  }
-
-  async resultFiles(
-    item: string,
-    token: number,
-    recordSha256: string,
-  ): Promise<OutputFile[] | null> {
-    return this.publication.resultFiles(item, token, recordSha256);
-  }
-
   keep(content: { readonly path: string } | { readonly bytes: Uint8Array }): Promise<Kept> {
     return this.kept.keep(content);
   }
 
   async lacksRoom(): Promise<string> {
     return whyNoRoom(this.output);
-  }
-
-  discard(item: string, token: number): Promise<void> {
-    return this.attempts.discard(item, token);
   }
 }

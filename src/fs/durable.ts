@@ -6,6 +6,7 @@
  * file system keeps the promise of fsync. An error after a visible step means "visible, durability
  * unknown". Syncs run off the event loop: a slow disk never stops a heartbeat.
  */
+import { randomBytes } from 'node:crypto';
 import {
   close,
   closeSync,
@@ -45,12 +46,27 @@ const CREATE_FLAGS = WRITE_FLAGS | constants.O_CREAT | constants.O_EXCL;
 export const DIRECTORY_MODE = 0o775;
 export const FILE_MODE = 0o664;
 
-/** Makes the names in a directory durable. */
+/** Directories whose last fsync has failed. */
+const syncFailed = new Set<string>();
+
+/**
+ * Makes the names in a directory durable. After a failed fsync the kernel may count the directory as
+ * clean, so it is changed once more before the next fsync is believed.
+ */
 export const fsyncDirectory = async (path: string): Promise<void> => {
   try {
     const descriptor = openFresh(path, DIRECTORY_FLAGS);
     try {
-      await fsyncAsync(descriptor);
+      if (syncFailed.has(path)) {
+        const marker = `${path}/.${randomBytes(16).toString('hex')}`;
+        closeSync(openFresh(marker, CREATE_FLAGS, FILE_MODE));
+        unlinkSync(marker);
+        syncFailed.delete(path);
+      }
+      await fsyncAsync(descriptor).catch((error: unknown) => {
+        syncFailed.add(path);
+        throw error;
+      });
     } finally {
       closeSync(descriptor);
     }

@@ -5,6 +5,8 @@
 import { randomBytes } from 'node:crypto';
 import { existsSync, readdirSync } from 'node:fs';
 import { basename, dirname } from 'node:path';
+import { ContentStore } from '../commit/content-store.ts';
+import { Directories } from '../commit/directories.ts';
 import { FlockstepError } from '../errors.ts';
 import { nameDigest } from '../protocol/item-key.ts';
 import { layout } from '../protocol/layout.ts';
@@ -16,8 +18,8 @@ import {
   type ContentFacts,
   type ContentRefusal,
 } from './content.ts';
-import { ContentStore } from './content-store.ts';
 import { unlinkQuietly } from './durable.ts';
+import { RealOutputFiles } from './output-files.ts';
 
 /** What usually suffices for a content that another host has just stored. */
 const FIRST_LOOKS_MS = 100;
@@ -28,6 +30,7 @@ export class InputStore {
   private readonly root: string;
   private readonly epoch: string;
   private readonly bytesMax: number;
+  private readonly directories: Directories;
   private readonly store: ContentStore;
   /** An earlier look may have stored them already: copying them once more costs more than reading. */
   private hasContents: boolean | null = null;
@@ -36,7 +39,9 @@ export class InputStore {
     this.root = options.root;
     this.epoch = options.epoch;
     this.bytesMax = options.bytesMax;
-    this.store = new ContentStore(options.root);
+    const files = new RealOutputFiles(options.root);
+    this.directories = new Directories(files);
+    this.store = new ContentStore(files, this.directories);
   }
 
   /**
@@ -50,17 +55,17 @@ export class InputStore {
       const found = await hashFile(source, { maxBytes: this.bytesMax, follow: true });
       if (found.kind !== 'content' || (await this.has(found.sha256, name))) return found;
     }
-    await this.store.makeDirectory(inputs);
-    const temporary = `${this.root}/${inputs}/.${randomBytes(16).toString('hex')}`;
+    await this.directories.make(inputs);
+    const temporary = `${inputs}/.${randomBytes(16).toString('hex')}`;
     const options = { maxBytes: this.bytesMax, follow: true };
-    const copied = await copyFileDurable(source, temporary, options);
+    const copied = await copyFileDurable(source, `${this.root}/${temporary}`, options);
     if (copied.kind !== 'content') return copied;
     try {
       const target = this.placeOf(copied.sha256, name);
       await this.store.place(temporary, target, copied);
-      await this.store.sync(dirname(`${this.root}/${target}`));
+      await this.directories.sync();
     } finally {
-      await unlinkQuietly(temporary);
+      await unlinkQuietly(`${this.root}/${temporary}`);
     }
     return copied;
   }

@@ -7,38 +7,42 @@
  * the ledger decides that.
  */
 import { randomBytes } from 'node:crypto';
-import { dirname } from 'node:path';
+import { ContentStore } from '../commit/content-store.ts';
+import { Directories } from '../commit/directories.ts';
 import { contentDigest } from '../protocol/content.ts';
 import { outputLayout } from '../protocol/output-layout.ts';
 import { copyFileDurable } from './content.ts';
-import { ContentStore } from './content-store.ts';
 import { unlinkQuietly, writeNewFile } from './durable.ts';
+import { RealOutputFiles } from './output-files.ts';
 
 export type Kept = { readonly id: string; readonly bytes: number } | { readonly refused: string };
 
 export class KeptContents {
   private readonly root: string;
   private readonly bytesMax: number;
+  private readonly directories: Directories;
   private readonly store: ContentStore;
 
   constructor(root: string, bytesMax: number) {
     this.root = root;
     this.bytesMax = bytesMax;
-    this.store = new ContentStore(root);
+    const files = new RealOutputFiles(root);
+    this.directories = new Directories(files);
+    this.store = new ContentStore(files, this.directories);
   }
 
   async keep(content: { readonly path: string } | { readonly bytes: Uint8Array }): Promise<Kept> {
-    await this.store.makeDirectory(outputLayout.files);
-    const temporary = `${this.root}/${outputLayout.files}/.${randomBytes(16).toString('hex')}`;
-    const found = await this.write(content, temporary);
+    await this.directories.make(outputLayout.files);
+    const temporary = `${outputLayout.files}/.${randomBytes(16).toString('hex')}`;
+    const found = await this.write(content, `${this.root}/${temporary}`);
     if ('refused' in found) return found;
     const { id, bytes } = found;
     try {
       const target = outputLayout.file(id);
       await this.store.place(temporary, target, { sha256: id, bytes });
-      await this.store.sync(dirname(`${this.root}/${target}`));
+      await this.directories.sync();
     } finally {
-      await unlinkQuietly(temporary);
+      await unlinkQuietly(`${this.root}/${temporary}`);
     }
     return found;
   }

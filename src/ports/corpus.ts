@@ -162,10 +162,15 @@ export interface CorpusPort {
   ): Promise<'published' | 'duplicate' | 'missing'>;
   /** Resolves when all that this master has published so far is durable. */
   settle(): Promise<void>;
-  /** A failed item's last attempt, for people; nothing rests on it. */
+  /** Syncs the long output of a failed item's last attempt and publishes its record, durably. */
   publishFailure?(item: string, token: number, record: Uint8Array): Promise<void>;
-  /** The item has ended without a result: one of an earlier token or job is not its result any more. */
+  /** Takes away, durably, the item's result or failure of an earlier token or of another job. */
   supersede?(item: string, token: number): Promise<void>;
+  /**
+   * Whether an item may have a line in a table, which `supersede` cannot take away.
+   * `wasGrantedBefore`: an earlier lease of this job may have ended the item.
+   */
+  mayHaveTableLine?(wasGrantedBefore: boolean): boolean;
   /** The files that a sealed or published result names (for adoption after a replay). */
   resultFiles(item: string, token: number, recordSha256: string): Promise<OutputFile[] | null>;
   /** Stores a content that was brought, durably, where adopted ones are. Refused: unreadable or too large. */
@@ -180,3 +185,20 @@ export interface CorpusPort {
   /** Removes the stage of an attempt, and of earlier attempts of the item. */
   discard(item: string, token: number): Promise<void>;
 }
+
+/** The half of CorpusPort that the commit path uses. */
+export type ResultPort = Pick<
+  CorpusPort,
+  | 'stage'
+  | 'inventory'
+  | 'spool'
+  | 'spooled'
+  | 'seal'
+  | 'publish'
+  | 'settle'
+  | 'publishFailure'
+  | 'supersede'
+  | 'mayHaveTableLine'
+  | 'resultFiles'
+  | 'discard'
+>;

@@ -22,3 +22,11 @@ export const outputLayout = {
   sealed: (item: string, token: number): string =>
     `${outputLayout.attempt(item, token)}/result.json`,
 } as const;
+
+/** A file of `--results table`, in `results/` or `failures/`. `random` is 16 hex digits. */
+export const tableName = (epoch: string, random: string): string =>
+  `${epoch.slice(0, 12)}-${random}.jsonl`;
+
+/** With `epoch`: only a table of that job. */
+export const isTableName = (name: string, epoch: string | null = null): boolean =>
+  /^[0-9a-f]{12}-[0-9a-f]{16}\.jsonl$/.test(name) && name.startsWith(epoch?.slice(0, 12) ?? '');

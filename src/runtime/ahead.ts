@@ -6,9 +6,6 @@ import type { Clock } from '../ports/clock.ts';
 
 /** Between two transactions of a master that has leases at hand: others share a server. */
 const GROUP_MS = { local: 300, server: 2_000 };
-/** Files that items leave wait so long for others, if so many items end meanwhile: fewer share no sync. */
-const STAGED_MS = 300;
-const STAGED_ITEMS_MIN = 5;
 /** Leases are taken for two such times, or for as long as some claims take. */
 const AHEAD_CLAIMS = 4;
 const AHEAD_MAX = 256;
@@ -70,12 +67,6 @@ export class Ahead {
 
   get groupMs(): number {
     return GROUP_MS[this.place.asksServer() ? 'server' : 'local'];
-  }
-
-  /** `queued`: leases that are not begun. */
-  stagedMs(queued: number): number {
-    const ending = Math.min(queued, (this.place.workers * STAGED_MS) / Math.max(this.averageMs, 1));
-    return ending >= STAGED_ITEMS_MIN ? STAGED_MS : 0;
   }
 
   private get aheadMs(): number {

@@ -22,14 +22,14 @@ import { layout } from '../protocol/layout.ts';
 import { shardOf, type ShardState } from '../protocol/ledger.ts';
 import { segmentStart, snapshotNumber } from '../protocol/segment.ts';
 import { RECORD_BYTES_MAX, SNAPSHOT_BYTES_MAX, TRANSACTION_BYTES_MAX } from '../protocol/limits.ts';
-import { outputLayout } from '../protocol/output-layout.ts';
+import { isTableName, outputLayout } from '../protocol/output-layout.ts';
 import { JOB, TRANSACTION, VIEW, type Job, type View } from '../protocol/records.ts';
 import { RESULT, RESULT_BYTES_MAX, type Result } from '../protocol/result.ts';
 import { decodeSnapshot } from '../protocol/snapshot.ts';
 import { latestViewNumber } from '../protocol/view.ts';
 import { damagedEndings, isEndingsName } from './endings.ts';
 import { auditEvidence } from './evidence.ts';
-import { latestInTables, TABLE_NAME } from './result-tables.ts';
+import { latestInTables } from './result-tables.ts';
 
 export type Readable = Pick<SharedDirectory, 'readFresh' | 'listFresh' | 'hostPath'>;
 
@@ -281,7 +281,7 @@ const resultsOf = (
     for (const text of faultsOf(result, bytes, known)) findings.push({ path, text });
   }
   const folders = (output.listFresh(outputLayout.results) ?? []).filter(isOwnName);
-  for (const folder of folders.filter((name) => !TABLE_NAME.test(name)))
+  for (const folder of folders.filter((name) => !isTableName(name)))
     for (const name of (output.listFresh(`${outputLayout.results}/${folder}`) ?? ['']).filter(
       isOwnName,
     )) {

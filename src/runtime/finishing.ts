@@ -1,16 +1,12 @@
 /**
- * What becomes of an item whose command has ended, or which could not be begun: published, completed
- * without a result, tried again, failed, or replaced by what its input holds now.
- *
- * Order: staged files durable, with those of other items -> commit, which holds the sealed result -> published ->
- * children added -> filed with many others (filing.ts). A large result stands in the stage instead. An item
- * without output is completed at once.
+ * Decides what becomes of an item whose command has ended, or which could not be begun: done, tried
+ * again, failed, or replaced by what its input holds now. Counts and reports that outcome;
+ * commit/commit.ts makes it durable.
  */
-import { FlockstepError, boundedText, isFlockstepError } from '../errors.ts';
-import { contentDigest } from '../protocol/content.ts';
+import { hasSpool, type Attempt, type CommitPath } from '../commit/commit.ts';
+import { FlockstepError } from '../errors.ts';
 import { REPLACED } from '../protocol/lease.ts';
 import type { NewItem } from '../protocol/ledger-requests.ts';
-import { buildResult } from '../protocol/result.ts';
 import type { FoundInput, MissingContent, OutputFile } from '../ports/corpus.ts';
 import type { CommandResult, Settlement } from '../ports/workers.ts';
 import {
@@ -22,21 +18,14 @@ import {
   saidBy,
   type WorkCounters,
 } from './attempt.ts';
-import type { Company } from './company.ts';
-import type { Filing } from './filing.ts';
 import { newItemOf } from './input-import.ts';
-import type { AttemptResult, Lease, Moved } from './ledger.ts';
+import type { Lease, Moved } from './ledger.ts';
 import type { Shown } from './shown.ts';
 import type { WorkContext } from './work-context.ts';
 
-/** A larger result would make the ledger long for all who read it. */
-const HELD_BYTES_MAX = 16 * 1024;
-
 interface Parts {
-  readonly filing: Filing;
+  readonly commit: CommitPath;
   readonly shown: Shown;
-  /** Of staged files that are to be synced. */
-  readonly staged: Company;
   readonly counters: WorkCounters;
   /** Each attempt has an {out} directory. */
   readonly needsOut: boolean;
@@ -98,11 +87,13 @@ export class Finishing {
       }
       files = inventory.files;
     }
-    const leftSomething = files.length > 0 || result.stdout.bytes > 0;
-    const isPublished = leftSomething || findingOf(result, options) !== null;
-    const isFiled = isPublished && (await this.publish(lease, result, files));
-    if (!isPublished) await this.complete(lease, result);
-    if (!isFiled && this.hasStage(result)) await corpus.discard(lease.item, lease.token);
+    const needsRecord =
+      files.length > 0 || result.stdout.bytes > 0 || findingOf(result, options) !== null;
+    const attempt = this.attemptOf(lease, result, needsRecord);
+    const outcome = await this.parts.commit.success(attempt, files);
+    if ('changed' in outcome) await this.fail(lease, outcome.changed, { final: false, result });
+    else if ('lost' in outcome) await this.giveBack(lease, result);
+    else this.account(lease, outcome);
   }
 
   /** Of a command that has ended: its {out} directory, or long output. */
@@ -132,70 +123,20 @@ export class Finishing {
     this.context.pool.settled?.(lease, settlement);
   }
 
-  private async complete(lease: Lease, result: CommandResult): Promise<void> {
-    await this.context.permit();
-    const moved = await this.context.ledger.complete(lease, this.attemptOf(lease, result));
-    if (moved.ok) await this.context.corpus.supersede?.(lease.item, lease.token);
-    this.account(lease, moved);
-  }
-
-  private attemptOf(lease: Lease, result: CommandResult): AttemptResult {
+  private attemptOf(lease: Lease, result: CommandResult, needsRecord: boolean): Attempt {
     const { host = '', options, pool } = this.context;
     // A pool may have several places for a worker.
     const worker = ((result.worker - 1) % pool.size) + 1;
-    return attemptOf({ ...result, worker }, lease, { host, finding: findingOf(result, options) });
+    const finding = findingOf(result, options);
+    const summary = attemptOf({ ...result, worker }, lease, { host, finding });
+    return { lease, result, summary, hasStage: this.hasStage(result), needsRecord };
   }
 
-  /** Its record, with what a worker has put beside it. */
-  private async recordOf(
-    lease: Lease,
-    result: CommandResult,
-    about: { readonly files: readonly OutputFile[]; readonly reason?: string },
-  ): Promise<{ readonly record: Uint8Array; readonly attempt: AttemptResult }> {
-    const { corpus, epoch } = this.context;
-    const streams = hasSpool(result) ? await corpus.spooled?.(lease.item, lease.token) : undefined;
-    const attempt = this.attemptOf(lease, result);
-    const kept = streams === undefined ? {} : { streams };
-    return { record: buildResult({ epoch, lease, result, attempt, ...kept, ...about }), attempt };
-  }
-
-  /** False when it came to nothing: its stage serves nobody any more. */
-  private async publish(
-    lease: Lease,
-    result: CommandResult,
-    files: OutputFile[],
-  ): Promise<boolean> {
-    const { corpus, ledger } = this.context;
-    const { item, token } = lease;
-    const { record, attempt } = await this.recordOf(lease, result, { files });
-    const isHeld = record.length <= HELD_BYTES_MAX;
-    const hasStage = this.hasStage(result) || !isHeld;
-    if (files.length > 0 || hasSpool(result) || !isHeld) await this.parts.staged.wait();
-    try {
-      if (hasStage) await corpus.seal(item, token, files, record, isHeld);
-    } catch (error) {
-      // What a command does to its own files is no failure of this master.
-      if (!isFlockstepError(error) || error.details['isOfCommand'] !== true) throw error;
-      await this.fail(lease, error.message, { final: false, result });
-      return false;
-    }
-    const digest = contentDigest(record);
-    await this.context.permit();
-    const about = isHeld ? { sealed: textOf(record) } : { result: attempt };
-    const decision = await ledger.beginCommit(lease, digest, about);
-    if (!decision.ok) {
-      this.account(lease, decision);
-      if (hasStage) await corpus.discard(item, token);
-      return false;
-    }
-    await this.context.permit();
-    const visible = await corpus.publish(item, token, digest, isHeld ? record : undefined);
-    if (visible === 'missing')
-      throw new FlockstepError('E_CONTROL', `item ${item}: its sealed result disappeared`);
-    await this.adopt(item, files);
-    this.parts.filing.add(lease, hasStage);
-    this.account(lease, visible === 'duplicate' ? { ok: false, refusal: 'duplicate' } : decision);
-    return true;
+  /** Stands in for an attempt where no command has come to an end. */
+  private emptyAttempt(lease: Lease, needsRecord: boolean, worker = 1): Attempt {
+    const startedAt = Math.round(this.context.clock.wall());
+    const attempt = this.attemptOf(lease, { ...noResult(lease, worker), startedAt }, needsRecord);
+    return { ...attempt, hasStage: false };
   }
 
   /** With --feedback the files of a result become items, once per content. */
@@ -226,56 +167,39 @@ export class Finishing {
     reason: string,
     { final, result }: { final: boolean; result?: CommandResult },
   ): Promise<void> {
-    const { ledger, corpus, emit } = this.context;
     // A command that we ended ourselves has not failed: its item waits for the next run.
     if (this.parts.isDraining() && reason === STOPPED) return this.giveBack(lease, result);
     const attempt =
-      result === undefined ? {} : { result: this.attemptOf(lease, result), said: saidBy(result) };
-    const moved = await ledger.fail(lease, boundedText(reason), { final, ...attempt });
-    const isFinal = moved.ok && moved.phase === 'failed';
-    if (isFinal) await this.failed(lease, reason, result);
-    else if (!moved.ok) this.parts.counters.staleRefused += 1;
-    else emit({ kind: 'attempt-failed', ...lease, reason, final: false });
-    if (!isFinal) this.settle(lease, moved.ok ? 'retried' : 'stale');
-    if (this.hasStage(result)) await corpus.discard(lease.item, lease.token);
+      result === undefined
+        ? this.emptyAttempt(lease, false)
+        : this.attemptOf(lease, result, result.stdout.bytes + result.stderr.bytes > 0);
+    const details = result === undefined ? {} : { result: attempt.summary, said: saidBy(result) };
+    const moved = await this.parts.commit.failure(attempt, reason, { final, ...details });
+    if (moved.ok && moved.phase === 'failed') return this.reportFailed(lease, reason, result);
+    if (moved.ok) this.context.emit({ kind: 'attempt-failed', ...lease, reason, final: false });
+    else this.parts.counters.staleRefused += 1;
+    this.settle(lease, moved.ok ? 'retried' : 'stale');
   }
 
   /** Each time that it ran alone its master died: it is not run again. */
   async giveUp(lease: Lease, losses: number, worker: number): Promise<void> {
     const reason = `its master died ${losses} time${losses === 1 ? '' : 's'}`;
-    const moved = await this.context.ledger.fail(lease, reason, { final: true });
-    if (!moved.ok) {
-      this.parts.counters.staleRefused += 1;
-      return;
-    }
-    await this.failed(lease, reason);
-    await this.publishFailure(lease, reason, noResult(lease, worker));
+    const attempt = this.emptyAttempt(lease, true, worker);
+    const moved = await this.parts.commit.failure(attempt, reason, { final: true });
+    if (moved.ok) this.reportFailed(lease, reason);
+    else this.parts.counters.staleRefused += 1;
   }
 
-  private async failed(lease: Lease, reason: string, result?: CommandResult): Promise<void> {
-    await this.context.corpus.supersede?.(lease.item, lease.token);
-    if (result !== undefined && result.stdout.bytes + result.stderr.bytes > 0)
-      await this.publishFailure(lease, reason, result);
+  /** The ledger has failed the item without an attempt. */
+  private async failed(lease: Lease, reason: string): Promise<void> {
+    await this.parts.commit.publishFailure(this.emptyAttempt(lease, false), reason);
+    this.reportFailed(lease, reason);
+  }
+
+  private reportFailed(lease: Lease, reason: string, result?: CommandResult): void {
     this.parts.counters.failed += 1;
     this.parts.shown.hasFailed(lease, reason, result === undefined ? '' : saidBy(result));
     this.context.emit({ kind: 'attempt-failed', ...lease, reason, final: true });
     this.settle(lease, 'failed');
   }
-
-  /** For people: what the last attempt said, where they look for results. */
-  private async publishFailure(lease: Lease, reason: string, result: CommandResult): Promise<void> {
-    const { corpus } = this.context;
-    const { item, token } = lease;
-    if (corpus.publishFailure === undefined) return;
-    const about = { files: [], reason: boundedText(reason) };
-    const { record } = await this.recordOf(lease, result, about);
-    await corpus.publishFailure(item, token, record);
-  }
 }
-
-const hasSpool = (result?: CommandResult): boolean =>
-  (result?.spooled?.stdout ?? result?.spooled?.stderr ?? null) !== null;
-
-/** As the ledger holds it: without its newline. */
-const textOf = (record: Uint8Array): string =>
-  Buffer.from(record.buffer, record.byteOffset, record.byteLength - 1).toString('utf8');

@@ -1,9 +1,8 @@
 /** Results that stand in growing files (`--results table`), as those read them who look at an output directory. */
 import type { SharedDirectory } from '../ports/directory.ts';
-import { outputLayout } from '../protocol/output-layout.ts';
+import { isTableName, outputLayout } from '../protocol/output-layout.ts';
 import { openResult, RESULT_BYTES_MAX, type Result } from '../protocol/result.ts';
 
-export const TABLE_NAME = /^[0-9a-f]{12}-[0-9a-f]{16}\.jsonl$/;
 /** One goes on in the next file once it is a quarter of this long. */
 const TABLE_BYTES_MAX = 1024 * 1024 * 1024;
 const NEWLINE = 0x0a;
@@ -23,7 +22,7 @@ export function* readTables(
   folder: 'results' | 'failures' = 'results',
 ): Generator<TabledResult> {
   for (const name of output.listFresh(outputLayout[folder]) ?? []) {
-    if (!TABLE_NAME.test(name) || !name.startsWith(epoch?.slice(0, 12) ?? '')) continue;
+    if (!isTableName(name, epoch)) continue;
     const path = `${outputLayout[folder]}/${name}`;
     const table = output.readFresh(path, TABLE_BYTES_MAX);
     for (const bytes of linesOf(table ?? new Uint8Array())) {
@@ -33,6 +32,14 @@ export function* readTables(
     }
   }
 }
+
+type Attempt = Pick<Result, 'epoch' | 'token' | 'startedAt'>;
+
+/** Within one job the token decides, because the clocks of hosts may differ. */
+export const isLaterAttempt = (attempt: Attempt, than: Attempt): boolean =>
+  attempt.epoch === than.epoch
+    ? attempt.token > than.token
+    : (attempt.startedAt ?? 0) > (than.startedAt ?? 0);
 
 const RECORD_NAME = /^[0-9a-f]{64}\.json$/;
 

@@ -1,27 +1,21 @@
 /**
  * The bag of work as one master drives it: import, claim, run, publish, adopt.
  *
- * Order of one item's life here (each arrow is durable before the next step):
- *   claim -> command -> commit, which decides for a sealed result -> published, children added -> filed,
- * or claim -> command -> complete where there is no output.
- * A crash leaves it leased (it runs again) or committing (it is published again): effects once.
+ * commit/commit.ts lists the steps after a command has ended, and what a crash after each leaves.
  */
+import { CommitPath } from '../commit/commit.ts';
 import { FlockstepError } from '../errors.ts';
 import { commandEnvironment, expandCommand, usesOut } from '../protocol/command.ts';
 import { lossesAlone } from '../protocol/lease.ts';
 import { contentOf, type NewItem } from '../protocol/ledger-requests.ts';
 import { STREAM_BYTES_MAX_DEFAULT } from '../protocol/limits.ts';
-import type { OutputFile } from '../ports/corpus.ts';
 import type { Brought, BroughtInput, CommandResult } from '../ports/workers.ts';
 import { noCounters, type WorkCounters } from './attempt.ts';
 import { Ahead } from './ahead.ts';
-import { Company } from './company.ts';
-import { Filing } from './filing.ts';
 import { Finishing } from './finishing.ts';
 import { InputImport } from './input-import.ts';
 import type { Lease } from './ledger.ts';
 import type { Wish } from './ledger-claims.ts';
-import { replayCommitting } from './replay.ts';
 import { Rest } from './rest.ts';
 import { Shown } from './shown.ts';
 import { TooManyFailures } from './too-many-failures.ts';
@@ -41,9 +35,8 @@ export class Work {
   readonly imports: InputImport;
   private readonly unseen: UnseenContents;
   private readonly finishing: Finishing;
-  private readonly filing: Filing;
+  private readonly commit: CommitPath;
   private readonly ahead: Ahead;
-  private readonly staged: Company;
   readonly shown: Shown;
   /** Read from the log, and in a view that is qualified. */
   private opened = false;
@@ -68,7 +61,10 @@ export class Work {
     this.unseen = new UnseenContents(context, contentPatienceMs(context.options.memberTtlMs));
     this.failures = new TooManyFailures(context.ledger, context.options.maxFailures);
     this.needsOut = context.options.feedback || usesOut(context.options.command);
-    this.filing = new Filing(context);
+    this.commit = new CommitPath({
+      ...context,
+      adopt: (item, files) => this.finishing.adopt(item, files),
+    });
     this.shown = new Shown(context);
     this.ahead = new Ahead({
       clock: context.clock,
@@ -77,13 +73,9 @@ export class Work {
       masters: () => context.ledger.homes.masters,
       pending: () => context.ledger.counts().pending,
     });
-    this.staged = new Company(context.clock, () =>
-      this.isStream ? this.ahead.stagedMs(this.queue.length) : 0,
-    );
     this.finishing = new Finishing(context, {
       counters,
-      staged: this.staged,
-      filing: this.filing,
+      commit: this.commit,
       shown: this.shown,
       needsOut: this.needsOut,
       isDraining: () => this.draining,
@@ -91,9 +83,9 @@ export class Work {
     });
   }
 
-  /** Items this master holds: queued, running, on their way to the ledger, or not filed. */
+  /** Items this master holds: queued, running, on their way to the ledger, or not finished. */
   get active(): number {
-    return this.inHand + this.filing.count;
+    return this.inHand + this.commit.unfinished;
   }
 
   private get inHand(): number {
@@ -201,10 +193,8 @@ export class Work {
 
   /** Publications that a dropped master had decided on but not finished. */
   async replayCommitting(): Promise<void> {
-    const adopt = (item: string, files: readonly OutputFile[]) => this.finishing.adopt(item, files);
-    const done = () => void (this.counters.published += 1);
     const patienceMs = contentPatienceMs(this.context.options.memberTtlMs);
-    await replayCommitting({ ...this.context, patienceMs, adopt, done });
+    await this.commit.replay(patienceMs, () => void (this.counters.published += 1));
   }
 
   workerReady(worker: number): void {
@@ -247,7 +237,6 @@ export class Work {
       this.track(this.start(worker, lease));
     }
     if (!this.isBusy) this.context.ledger.company.hurry();
-    if (!this.isStream) this.staged.hurry();
     if (this.queue.length > 0 && this.runsFully && this.ahead.isStuck) {
       this.ahead.noteStuck();
       this.track(this.releaseQueue());
@@ -282,10 +271,10 @@ export class Work {
 
   /** When it is time, or there is nothing else to do. */
   private fileResults(): void {
-    const { filing, context } = this;
-    const isLeft = filing.count > 0 && this.inHand === 0 && !this.claiming;
+    const { commit, context } = this;
+    const isLeft = commit.unfinished > 0 && this.inHand === 0 && !this.claiming;
     const hasWork = (): boolean => !this.draining && context.ledger.claims.has('any');
-    if (filing.isDue || (isLeft && !hasWork())) this.track(filing.file());
+    if (commit.isFlushDue || (isLeft && !hasWork())) this.track(commit.flush());
   }
 
   /** Whoever rests gives back what it has not begun. */

@@ -20,7 +20,7 @@ import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { setTimeout as delay } from 'node:timers/promises';
 import { openCountingMount, type CountingMount } from '../../bench/counting-mount.ts';
-import { Turns } from '../../src/fs/result-files.ts';
+import { SerialQueue } from '../../src/commit/serial-queue.ts';
 import { paceFor } from '../../src/protocol/pace.ts';
 import { bindfsMissing } from '../support/mounts.ts';
 import {
@@ -137,7 +137,7 @@ const counter = (
 };
 
 /** In the long form one job at a time does its items: on busy processors an item takes longer than its 0.2 s. */
-const turns = new Turns();
+const turns = new SerialQueue();
 
 const story = async (context: TestContext, ground: Ground, size: number): Promise<Cost> => {
   const { root, mounts, masters } = ground;

@@ -18,6 +18,7 @@ const resultsOf = async (output: string): Promise<Map<string, ItemResult>> => {
   return found;
 };
 
+/** Each takes a moment, so that the log grows long enough for two snapshots. */
 const SILENT = 24;
 
 test('I8: readResults tells how each item ended, while the job runs and after its log was cut', async (t) => {
@@ -29,7 +30,9 @@ test('I8: readResults tells how each item ended, while the job runs and after it
     fails: 'echo half; echo why >&2; exit 3',
     dies: 'kill -9 $$',
     waits: `while [ ! -e ${go} ]; do sleep 0.05; done`,
-    ...Object.fromEntries(Array.from({ length: SILENT }, (_, n) => [`silent-${n}`, `: ${n}`])),
+    ...Object.fromEntries(
+      Array.from({ length: SILENT }, (_, n) => [`silent-${n}`, `sleep 0.1; : ${n}`]),
+    ),
   };
   for (const [name, text] of Object.entries(inputs)) writeFileSync(join(ground.input, name), text);
   const startedAt = Date.now();

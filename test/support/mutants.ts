@@ -45,12 +45,16 @@ export const mutants: readonly Mutant[] = [
     edits: [
       PERMITTED,
       edit(
-        'runtime/finishing.js',
-        'const decision = await ledger',
-        'await corpus.publish(item, token, digest, isHeld ? record : undefined);\n        const decision = await ledger',
+        'commit/commit.js',
+        'const digest = contentDigest(record);\n await permit();',
+        'const digest = contentDigest(record);\n await corpus.publish(item, token, digest, inline);',
       ),
       // A newer result would take its place.
-      edit('sim/corpus.js', 'return epoch !== this.epoch || token < by', 'return false'),
+      edit(
+        'commit/result-files.js',
+        'return epoch !== this.#epoch || token < than',
+        'return false',
+      ),
     ],
   },
   // An item is granted again under its old token.
@@ -188,12 +192,12 @@ export const mutants: readonly Mutant[] = [
   // The ledger decides for files of {out} that are not on the disk.
   {
     name: 'unsynced-stage',
-    edits: [edit('fs/attempts.js', 'await this.syncStaged(', 'void (')],
+    edits: [edit('commit/stage.js', 'await this.#syncFiles(', 'void (')],
   },
   // An item is finished in the ledger while its line of the table is not on the disk.
   {
     name: 'unsynced-table',
-    edits: [edit('fs/result-table.js', 'await sync([...this.paths]);', '')],
+    edits: [edit('commit/result-store.js', 'await this.#tables?.results.sync();', '')],
   },
   // Whoever did an item is told that it is done while the ledger does not know it yet.
   {
@@ -201,15 +205,15 @@ export const mutants: readonly Mutant[] = [
     edits: [
       edit(
         'runtime/finishing.js',
-        'const decision = await ledger',
+        'const outcome = await this.parts.commit.success',
         // Its client is another process: without a pause the ledger may be quicker, and the mistake is none.
-        "this.settle(lease, 'published');\n        await this.context.clock.sleep(500);\n        const decision = await ledger",
+        "this.settle(lease, 'published');\n        await this.context.clock.sleep(500);\n        const outcome = await this.parts.commit.success",
       ),
     ],
   },
   // Nobody publishes what a dropped master had decided: the job never ends.
   {
     name: 'commits-stay',
-    edits: [edit('runtime/replay.js', 'of ledger.committing()', 'of []')],
+    edits: [edit('commit/commit.js', 'of ledger.committing()', 'of []')],
   },
 ];

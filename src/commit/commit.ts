@@ -1,0 +1,321 @@
+/**
+ * The commit path: takes a command that has ended to a durable result. The other files of this folder
+ * are its storage, which runs on real and on simulated files (ports/output-files.ts).
+ *
+ * A success with output or files:
+ *
+ *   step                                          a crash after it leaves
+ *   1 seal: sync the stage and verify its digests  a leased item, which runs again
+ *   2 commit: the ledger accepts the record        a committing item; any master repeats 3 to 6
+ *   3 publish: contents, then the record           the same; the record may be visible
+ *   4 adopt: with --feedback, files become items   the same
+ *   5 sync directories and tables, for many items  the same
+ *   6 finish: the ledger marks the item done       a done item, and a stage that `gc` removes
+ *   7 discard the stage
+ *
+ * A failure, or a success that left nothing, is one transaction that nobody repeats. Therefore the
+ * output directory changes first:
+ *
+ *   1 supersede: remove earlier records, durably   a leased item, which runs again
+ *   2 of a failure: seal, publish and sync         the same; the next attempt replaces the record
+ *   3 the ledger marks the item done or failed     an ended item, and a stage that `gc` removes
+ *   4 discard the stage
+ *
+ * A failure that will be tried again takes only steps 3 and 4. A line of a table cannot be removed,
+ * so an item that may have one gets a newer record even if its command left nothing.
+ *
+ * Guarantee: an item has ended in the ledger only when the output directory says the same after a
+ * loss of power. No data is relied on after its fsync has failed: a record is written to a new file,
+ * and a command whose output was lost runs again.
+ */
+import { invariant } from '../assert.ts';
+import { FlockstepError, boundedText } from '../errors.ts';
+import type { Clock } from '../ports/clock.ts';
+import type { OutputFile, ResultPort } from '../ports/corpus.ts';
+import type { CommandResult } from '../ports/workers.ts';
+import { contentDigest } from '../protocol/content.ts';
+import { verdictOn } from '../protocol/file-failure.ts';
+import type { AttemptResult, ItemState } from '../protocol/lease.ts';
+import type { Lease, LeaseRefusal } from '../protocol/ledger-requests.ts';
+import type { CommittingItem } from '../protocol/ledger-summary.ts';
+import { buildResult, openResult } from '../protocol/result.ts';
+import { isChangedOutput, lostOutputErrno } from './stage-errors.ts';
+
+/** A larger record is kept in the stage, because it would make the ledger long for every reader. */
+const INLINE_BYTES_MAX = 16 * 1024;
+/** Published items stay `committing` until step 6, so these bound what a successor must repeat. */
+const UNFINISHED_MAX = 1_024;
+const UNFINISHED_MS_MAX = 20_000;
+/** Between two looks for the record of a committing item that this host does not see yet. */
+const REPLAY_PAUSE_MS = 100;
+
+type LeaseName = Pick<Lease, 'item' | 'token'>;
+
+export type Decision =
+  | { readonly ok: true; readonly phase: ItemState['phase'] }
+  | { readonly ok: false; readonly refusal: LeaseRefusal };
+
+/** What the ledger records of a failure beside its reason. */
+interface FailureDetails {
+  readonly final: boolean;
+  readonly said?: string;
+  readonly result?: AttemptResult;
+}
+
+interface CommitLedger {
+  complete(lease: LeaseName, result: AttemptResult): Promise<Decision>;
+  beginCommit(
+    lease: LeaseName,
+    record: string,
+    about: { sealed: string } | { result: AttemptResult },
+  ): Promise<Decision>;
+  finishCommit(lease: LeaseName): Promise<Decision>;
+  fail(lease: LeaseName, reason: string, details: FailureDetails): Promise<Decision>;
+  committing(): CommittingItem[];
+  item(id: string): ItemState | null;
+}
+
+export interface CommitContext {
+  readonly epoch: string;
+  readonly options: { readonly maxAttempts: number; readonly memberTtlMs: number };
+  readonly corpus: ResultPort;
+  readonly ledger: CommitLedger;
+  readonly clock: Clock;
+  /** Resolves while this master may make something visible; rejects once it never may again. */
+  readonly permit: () => Promise<void>;
+  readonly adopt: (item: string, files: readonly OutputFile[]) => Promise<void>;
+}
+
+export interface Attempt {
+  readonly lease: Lease;
+  readonly result: CommandResult;
+  /** The part of `result` that the ledger keeps. */
+  readonly summary: AttemptResult;
+  /** The attempt has an {out} directory, or long output. */
+  readonly hasStage: boolean;
+  /** The attempt has something to show, and so gets a record of its own. */
+  readonly needsRecord: boolean;
+}
+
+export type SuccessOutcome =
+  | Decision
+  /** A process changed the staged files. The attempt has failed; the ledger does not know yet. */
+  | { readonly changed: string }
+  /** The disk lost the staged files. The command must run again; the ledger does not know yet. */
+  | { readonly lost: true };
+
+interface Unfinished {
+  readonly lease: LeaseName;
+  readonly hasStage: boolean;
+}
+
+export const hasSpool = (result?: CommandResult): boolean =>
+  (result?.spooled?.stdout ?? result?.spooled?.stderr ?? null) !== null;
+
+export class CommitPath {
+  readonly #context: CommitContext;
+  /** Items between steps 4 and 5, by item and token. */
+  readonly #unfinished = new Map<string, Unfinished>();
+  #unfinishedSinceMs = 0;
+  /** Seals in a row whose fsync has failed. */
+  #lost: { failures: number; readonly sinceMs: number } | null = null;
+
+  constructor(context: CommitContext) {
+    this.#context = context;
+  }
+
+  /** Published items that wait for `flush`. */
+  get unfinished(): number {
+    return this.#unfinished.size;
+  }
+
+  get isFlushDue(): boolean {
+    if (this.unfinished === 0) return false;
+    const waitedMs = this.#context.clock.now() - this.#unfinishedSinceMs;
+    return this.unfinished >= UNFINISHED_MAX || waitedMs >= UNFINISHED_MS_MAX;
+  }
+
+  /** Steps 1 to 4 of a success, or all steps if it left nothing. */
+  async success(attempt: Attempt, files: readonly OutputFile[]): Promise<SuccessOutcome> {
+    const { corpus, ledger, permit, adopt } = this.#context;
+    const { lease, summary } = attempt;
+    const { item, token } = lease;
+    invariant(attempt.needsRecord || files.length === 0, 'files are named by a record');
+    if (!this.#getsRecord(attempt)) return this.#complete(attempt);
+    const record = await this.#recordOf(attempt, { files });
+    const inline = record.length <= INLINE_BYTES_MAX ? record : undefined;
+    const hasStage = attempt.hasStage || inline === undefined;
+    try {
+      if (hasStage) await corpus.seal(item, token, files, record, inline !== undefined);
+    } catch (error) {
+      if (isChangedOutput(error)) return { changed: error.message };
+      this.#tolerateLostOutput(error);
+      return { lost: true };
+    }
+    if (hasStage) this.#lost = null;
+    const digest = contentDigest(record);
+    await permit();
+    const about = inline === undefined ? { result: summary } : { sealed: textOf(inline) };
+    const decision = await ledger.beginCommit(lease, digest, about);
+    if (!decision.ok) {
+      if (hasStage) await corpus.discard(item, token);
+      return decision;
+    }
+    await permit();
+    const visible = await corpus.publish(item, token, digest, inline);
+    if (visible === 'missing')
+      throw new FlockstepError('E_CONTROL', `item ${item}: its sealed result disappeared`);
+    await adopt(item, files);
+    const key = `${item}-${token}`;
+    invariant(!this.#unfinished.has(key), 'an attempt is published once');
+    if (this.unfinished === 0) this.#unfinishedSinceMs = this.#context.clock.now();
+    this.#unfinished.set(key, { lease, hasStage });
+    return visible === 'duplicate' ? { ok: false, refusal: 'duplicate' } : decision;
+  }
+
+  /** Steps 5 to 7 for all items that have been published. */
+  async flush(): Promise<void> {
+    const batch = [...this.#unfinished.values()];
+    this.#unfinished.clear();
+    await this.#finish(batch);
+  }
+
+  /** All steps of a failure. */
+  async failure(attempt: Attempt, reason: string, details: FailureDetails): Promise<Decision> {
+    const { corpus, ledger, options } = this.#context;
+    const { item, token, attempts } = attempt.lease;
+    const isLast = details.final || attempts >= options.maxAttempts;
+    if (isLast) await this.publishFailure(attempt, reason);
+    const decision = await ledger.fail(attempt.lease, boundedText(reason), details);
+    invariant(
+      !decision.ok || (decision.phase === 'failed') === isLast,
+      'an item fails in the ledger exactly when its failure was published',
+    );
+    // The lease was taken away, so the item has not failed: this withdraws the record.
+    if (isLast && !decision.ok && decision.refusal === 'stale')
+      await corpus.supersede?.(item, token + 1);
+    if (attempt.hasStage) await corpus.discard(item, token);
+    return decision;
+  }
+
+  /** Steps 1 and 2 of a failure. Called by itself when only the ledger can tell that an item fails. */
+  async publishFailure(attempt: Attempt, reason: string): Promise<void> {
+    const { corpus, permit } = this.#context;
+    const { item, token } = attempt.lease;
+    await permit();
+    await corpus.supersede?.(item, token);
+    if (corpus.publishFailure === undefined || !this.#getsRecord(attempt)) return;
+    const about = { files: [], reason: boundedText(reason) };
+    try {
+      await corpus.publishFailure(item, token, await this.#recordOf(attempt, about));
+      if (hasSpool(attempt.result)) this.#lost = null;
+    } catch (error) {
+      if (!isChangedOutput(error)) this.#tolerateLostOutput(error);
+      // The record still holds the beginning of the output, and says that there was more.
+      const record = await this.#recordOf({ ...attempt, hasStage: false }, about);
+      await corpus.publishFailure(item, token, record);
+    }
+  }
+
+  /**
+   * Steps 3 to 7 for the committing items of masters that have left the view. `patienceMs` bounds the
+   * wait for a record that such a master sealed. `onPublished` is called for each item.
+   */
+  async replay(patienceMs: number, onPublished: () => void): Promise<void> {
+    const { corpus, ledger, adopt } = this.#context;
+    const batch: Unfinished[] = [];
+    for (const entry of ledger.committing()) {
+      const { item, token, record, sealed } = entry;
+      const inline = sealed === undefined ? undefined : Buffer.from(`${sealed}\n`);
+      await this.#publishAgain(entry, inline, patienceMs);
+      const opened = inline === undefined ? null : openResult(inline);
+      const files =
+        opened?.ok === true ? opened.value.files : await corpus.resultFiles(item, token, record);
+      await adopt(item, files ?? []);
+      batch.push({ lease: entry, hasStage: true });
+      onPublished();
+    }
+    if (batch.length > 0) await this.#finish(batch);
+  }
+
+  async #publishAgain(
+    { item, token, record }: CommittingItem,
+    inline: Uint8Array | undefined,
+    patienceMs: number,
+  ): Promise<void> {
+    const { corpus, ledger, clock, permit } = this.#context;
+    for (const untilMs = clock.now() + patienceMs; ; await clock.sleep(REPLAY_PAUSE_MS)) {
+      await permit();
+      if ((await corpus.publish(item, token, record, inline)) !== 'missing') return;
+      // Another master may have finished the item, and removed its stage.
+      const known = ledger.item(item);
+      if (known?.phase !== 'committing' || known.grants !== token) return;
+      if (clock.now() >= untilMs)
+        throw new FlockstepError(
+          'E_CONTROL',
+          `item ${item}: its result is gone from the output directory, after it was recorded as done`,
+        );
+    }
+  }
+
+  async #finish(batch: readonly Unfinished[]): Promise<void> {
+    const { corpus, ledger, permit } = this.#context;
+    await corpus.settle();
+    await permit();
+    const decisions = await Promise.all(batch.map(({ lease }) => ledger.finishCommit(lease)));
+    for (const [index, { lease, hasStage }] of batch.entries()) {
+      const decision = decisions[index];
+      invariant(decision !== undefined, 'the ledger answers each request');
+      invariant(!decision.ok || decision.phase === 'done', 'a finished item is done');
+      // A master that has taken the item over may still need the stage, and removes it itself.
+      const isTakenOver = !decision.ok && decision.refusal === 'stale';
+      if (hasStage && !isTakenOver) await corpus.discard(lease.item, lease.token);
+    }
+  }
+
+  async #complete({ lease, summary, hasStage }: Attempt): Promise<Decision> {
+    const { corpus, ledger, permit } = this.#context;
+    await permit();
+    await corpus.supersede?.(lease.item, lease.token);
+    const decision = await ledger.complete(lease, summary);
+    if (hasStage) await corpus.discard(lease.item, lease.token);
+    return decision;
+  }
+
+  #getsRecord({ lease, needsRecord }: Attempt): boolean {
+    // Attempts count from 1 again when an item is rerun, while tokens go on.
+    const wasGrantedBefore = lease.token > lease.attempts;
+    return needsRecord || this.#context.corpus.mayHaveTableLine?.(wasGrantedBefore) === true;
+  }
+
+  async #recordOf(
+    { lease, result, summary, hasStage }: Attempt,
+    about: { readonly files: readonly OutputFile[]; readonly reason?: string },
+  ): Promise<Uint8Array> {
+    const { corpus, epoch } = this.#context;
+    const streams =
+      hasStage && hasSpool(result) ? await corpus.spooled?.(lease.item, lease.token) : undefined;
+    const kept = streams === undefined ? {} : { streams };
+    return buildResult({ epoch, lease, result, attempt: summary, ...kept, ...about });
+  }
+
+  /** Throws unless `error` is a failed sync of a stage, on a disk that may still recover. */
+  #tolerateLostOutput(error: unknown): void {
+    const { clock, options } = this.#context;
+    const errno = lostOutputErrno(error);
+    if (errno === null) throw error;
+    const lost = (this.#lost ??= { failures: 0, sinceMs: clock.now() });
+    lost.failures += 1;
+    const verdict = verdictOn({
+      errno,
+      failures: lost.failures,
+      lastedMs: clock.now() - lost.sinceMs,
+      memberTtlMs: options.memberTtlMs,
+    });
+    if (verdict === 'give up') throw error;
+  }
+}
+
+/** The ledger holds a record without its newline. */
+const textOf = (record: Uint8Array): string =>
+  Buffer.from(record.buffer, record.byteOffset, record.byteLength - 1).toString('utf8');

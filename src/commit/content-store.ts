@@ -1,0 +1,111 @@
+/**
+ * Files under names made of their digest.
+ *
+ * Guarantee: a content appears under its name all at once, with its data synced and its digest
+ * verified; its name is durable after the next sync of `directories`. Several processes may place
+ * the same content. A file that was cut short is replaced; any other wrong content is refused.
+ */
+import { FlockstepError } from '../errors.ts';
+import type { OutputFiles } from '../ports/output-files.ts';
+import { OWN_PATIENCE_MS, VISIBILITY_PATIENCE_MS } from '../protocol/limits.ts';
+import { parentOf, type Directories } from './directories.ts';
+import { isFailedSync } from './stage-errors.ts';
+
+export interface ContentName {
+  readonly sha256: string;
+  readonly bytes: number;
+}
+
+/** 'unreliable': the name is taken by a file whose data is, or may be, incomplete on the disk. */
+type Found = 'durable' | 'absent' | 'unreliable';
+
+export class ContentStore {
+  readonly #files: OutputFiles;
+  readonly #directories: Directories;
+  /** Stored files whose fsync has failed, until they are replaced. */
+  readonly #syncFailed = new Set<string>();
+
+  constructor(files: OutputFiles, directories: Directories) {
+    this.#files = files;
+    this.#directories = directories;
+  }
+
+  /** Makes `source`, whose data is synced, visible under `target` as well. */
+  async place(source: string, target: string, content: ContentName): Promise<void> {
+    await this.#directories.make(parentOf(target));
+    let found = await this.#checkExisting(target, content, 0);
+    if (found === 'absent') {
+      found = (await this.#add(source, target, content))
+        ? await this.#verify(target, content, OWN_PATIENCE_MS)
+        : await this.#checkExisting(target, content, VISIBILITY_PATIENCE_MS);
+    }
+    if (found === 'unreliable') {
+      await this.#files.replace(await this.#copy(source, target, content), target);
+      this.#syncFailed.delete(target);
+      found = await this.#verify(target, content, OWN_PATIENCE_MS);
+    }
+    if (found !== 'durable')
+      throw new FlockstepError(
+        'E_STORE',
+        `${this.#files.hostPath(target)}: published, yet not to be read back`,
+      );
+    this.#directories.noteName(target);
+  }
+
+  /**
+   * Syncs a file that this call did not write, because earlier releases stored the long output of
+   * failed commands unsynced.
+   */
+  async #checkExisting(target: string, content: ContentName, patienceMs: number): Promise<Found> {
+    const found = await this.#verify(target, content, patienceMs);
+    if (found !== 'durable') return found;
+    try {
+      if (!this.#syncFailed.has(target)) await this.#files.syncFile(target);
+    } catch (error) {
+      if (!isFailedSync(error)) throw error;
+      this.#syncFailed.add(target);
+    }
+    return this.#syncFailed.has(target) ? 'unreliable' : 'durable';
+  }
+
+  async #verify(target: string, content: ContentName, patienceMs: number): Promise<Found> {
+    const found = await this.#files.hash(target, content.bytes, patienceMs);
+    if (found.kind === 'absent') return 'absent';
+    if (found.kind === 'content' && found.sha256 === content.sha256) return 'durable';
+    // A loss of power leaves an unsynced file empty or short.
+    if (found.kind === 'content' && found.bytes < content.bytes) return 'unreliable';
+    throw new FlockstepError(
+      'E_RECORD',
+      `${this.#files.hostPath(target)} is damaged: it is not the content that its name says; move it away`,
+    );
+  }
+
+  /** False when another process was first. */
+  async #add(source: string, target: string, content: ContentName): Promise<boolean> {
+    const found = await this.#files.hash(source, content.bytes, OWN_PATIENCE_MS);
+    if (found.kind !== 'content' || found.sha256 !== content.sha256)
+      throw this.#badSource(source, found.kind === 'content' ? 'changed' : found.kind);
+    // A file that has other names is copied, because somebody could change it through them.
+    const outcome = found.links === 1 ? await this.#files.link(source, target) : 'refused';
+    if (outcome !== 'refused') return outcome === 'linked';
+    const copy = await this.#copy(source, target, content);
+    try {
+      await this.#files.replace(copy, target);
+      return true;
+    } catch (error) {
+      if (!this.#files.exists(target)) throw error;
+      return false;
+    }
+  }
+
+  async #copy(source: string, target: string, content: ContentName): Promise<string> {
+    const copy = await this.#files.copyTemporary(parentOf(target), source, content);
+    if (copy === null) throw this.#badSource(source, 'changed');
+    return copy;
+  }
+
+  #badSource(source: string, state: string): FlockstepError {
+    const path = this.#files.hostPath(source);
+    return new FlockstepError('E_RECORD', `${path}: a sealed file is ${state}`);
+  }
+}

@@ -1,0 +1,110 @@
+/**
+ * Records as a file each: `results/<2 hex>/<item>.json` and `failures/<2 hex>/<item>.json`.
+ *
+ * Guarantee: an older attempt does not take the place of a newer one; a replaced result moves to
+ * `history/`; a record's data is synced when `put` resolves, and its name after the next sync of
+ * `directories`. Not guaranteed: a reader may find a part of a record that is being written. And a
+ * master that is suspended between its check and its rename may displace a newer record, which
+ * `verify` reports.
+ */
+import { FlockstepError } from '../errors.ts';
+import type { OutputFiles } from '../ports/output-files.ts';
+import { UNKNOWN_VERSION } from '../protocol/envelope.ts';
+import { outputLayout } from '../protocol/output-layout.ts';
+import { openResult, RESULT_BYTES_MAX, type Result } from '../protocol/result.ts';
+import { parentOf, type Directories } from './directories.ts';
+
+export type Folder = 'results' | 'failures';
+
+const pathOf = (folder: Folder, item: string): string =>
+  folder === 'results' ? outputLayout.result(item) : outputLayout.failure(item);
+
+export class ResultFiles {
+  readonly #files: OutputFiles;
+  readonly #directories: Directories;
+  readonly #epoch: string;
+  /** Whether the folder existed at the start, and so may hold records of another job. */
+  readonly #existed: Readonly<Record<Folder, boolean>>;
+
+  constructor(files: OutputFiles, directories: Directories, epoch: string) {
+    this.#files = files;
+    this.#directories = directories;
+    this.#epoch = epoch;
+    this.#existed = {
+      results: files.exists(outputLayout.results),
+      failures: files.exists(outputLayout.failures),
+    };
+  }
+
+  /** 'duplicate': the record of a later attempt is there, and stays. */
+  async put(
+    folder: Folder,
+    { item, token }: Result,
+    record: Uint8Array,
+  ): Promise<'published' | 'duplicate'> {
+    const path = pathOf(folder, item);
+    await this.#directories.make(parentOf(path));
+    if (!(await this.#files.create(path, record))) {
+      // An identical file is rewritten too, because its writer's fsync may have failed.
+      const temporary = await this.#files.writeTemporary(parentOf(path), record);
+      try {
+        const visible = this.#files.read(path, RESULT_BYTES_MAX);
+        const isSame = visible !== null && Buffer.compare(visible, record) === 0;
+        const before = isSame ? null : this.#open(path, item, visible);
+        if (before !== null && !this.#isEarlier(before, token)) return 'duplicate';
+        if (before !== null && folder === 'results') await this.#moveToHistory(before);
+        await this.#files.replace(temporary, path);
+      } finally {
+        await this.#files.remove(temporary);
+      }
+    }
+    this.#directories.noteName(path);
+    return 'published';
+  }
+
+  /** The bytes of an item's result file; null when there is none. */
+  read(item: string): Uint8Array | null {
+    return this.#files.read(outputLayout.result(item), RESULT_BYTES_MAX);
+  }
+
+  /**
+   * Takes away the item's record if it is of an attempt before `token`, or of another job. True when
+   * `directories` has something to sync for that.
+   */
+  async removeEarlier(folder: Folder, item: string, token: number): Promise<boolean> {
+    // Spares the usual item a request to the file system.
+    if (token === 1 && !this.#existed[folder]) return false;
+    const path = pathOf(folder, item);
+    const visible = this.#files.read(path, RESULT_BYTES_MAX);
+    // An earlier attempt may have removed the name and died before its sync.
+    if (visible === null && token === 1) return false;
+    const before = this.#open(path, item, visible);
+    if (before !== null && !this.#isEarlier(before, token)) return false;
+    if (before !== null && folder === 'results') await this.#moveToHistory(before);
+    else if (visible !== null && folder === 'failures') await this.#files.remove(path);
+    this.#directories.noteName(path);
+    return true;
+  }
+
+  #isEarlier({ epoch, token }: Result, than: number): boolean {
+    return epoch !== this.#epoch || token < than;
+  }
+
+  async #moveToHistory(result: Result): Promise<void> {
+    const target = outputLayout.replaced(result.item, result);
+    await this.#directories.make(parentOf(target));
+    await this.#files.move(outputLayout.result(result.item), target);
+    this.#directories.noteName(target);
+  }
+
+  /** Null for anything but a whole record of this item, such as a file that was cut short. */
+  #open(path: string, item: string, bytes: Uint8Array | null): Result | null {
+    const opened = bytes === null ? null : openResult(bytes);
+    if (opened?.ok === true) return opened.value.item === item ? opened.value : null;
+    if (opened?.reason.startsWith(UNKNOWN_VERSION) !== true) return null;
+    const hostPath = this.#files.hostPath(path);
+    throw new FlockstepError('E_RECORD', `${hostPath}: ${opened.reason}; move it away to go on`, {
+      details: { path: hostPath, reason: opened.reason },
+    });
+  }
+}

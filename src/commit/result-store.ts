@@ -1,0 +1,188 @@
+/**
+ * The output directory as the commit path uses it: the result half of CorpusPort, over real or
+ * simulated files. commit.ts gives the order of the calls.
+ *
+ * Guarantee: any master may repeat any call after an error or a crash, with the same end. A record
+ * is not visible before the contents that it names. Not guaranteed: that every content in `files/`
+ * belongs to a record.
+ */
+import { invariant } from '../assert.ts';
+import { FlockstepError } from '../errors.ts';
+import type { OutputFile, ResultPort, SpooledStreams } from '../ports/corpus.ts';
+import type { OutputFiles } from '../ports/output-files.ts';
+import { contentDigest } from '../protocol/content.ts';
+import { isTableName, outputLayout } from '../protocol/output-layout.ts';
+import { openResult, RESULT_BYTES_MAX, stagedOf, type Result } from '../protocol/result.ts';
+import { ContentStore } from './content-store.ts';
+import { Directories } from './directories.ts';
+import { ResultFiles, type Folder } from './result-files.ts';
+import { ResultTable } from './result-table.ts';
+import { Stage, type OutputBudgets } from './stage.ts';
+
+export interface ResultStoreOptions {
+  readonly epoch: string;
+  readonly budgets: OutputBudgets;
+  /** A file for each record, or a few growing files. */
+  readonly results: 'files' | 'table';
+}
+
+export class ResultStore implements ResultPort {
+  readonly #files: OutputFiles;
+  readonly #epoch: string;
+  readonly #stage: Stage;
+  readonly #directories: Directories;
+  readonly #contents: ContentStore;
+  readonly #records: ResultFiles;
+  readonly #tables: Readonly<Record<Folder, ResultTable>> | null;
+  /** Tables that were there when they were first asked for. */
+  #tableNames: readonly string[] | null = null;
+
+  constructor(files: OutputFiles, { epoch, budgets, results }: ResultStoreOptions) {
+    const directories = new Directories(files);
+    const tableIn = (folder: Folder): ResultTable =>
+      new ResultTable(files, directories, { folder, epoch });
+    this.#files = files;
+    this.#epoch = epoch;
+    this.#stage = new Stage(files, budgets);
+    this.#directories = directories;
+    this.#contents = new ContentStore(files, directories);
+    this.#records = new ResultFiles(files, directories, epoch);
+    this.#tables =
+      results === 'table' ? { results: tableIn('results'), failures: tableIn('failures') } : null;
+  }
+
+  stage(item: string, token: number): Promise<string> {
+    return this.#stage.create(item, token);
+  }
+
+  inventory(item: string, token: number): Promise<{ files: OutputFile[] } | { refused: string }> {
+    return this.#stage.inventory(item, token);
+  }
+
+  spool(item: string, token: number): string {
+    return this.#files.hostPath(outputLayout.attempt(item, token));
+  }
+
+  spooled(item: string, token: number): Promise<SpooledStreams> {
+    return this.#stage.spooled(item, token);
+  }
+
+  seal(
+    item: string,
+    token: number,
+    _files: readonly OutputFile[],
+    record: Uint8Array,
+    isInline = false,
+  ): Promise<void> {
+    return this.#stage.seal(item, token, record, isInline);
+  }
+
+  async publish(
+    item: string,
+    token: number,
+    recordSha256: string,
+    inline?: Uint8Array,
+  ): Promise<'published' | 'duplicate' | 'missing'> {
+    const sealed = outputLayout.sealed(item, token);
+    const record = inline ?? this.#files.read(sealed, RESULT_BYTES_MAX);
+    if (record === null) return this.#findPublished(item, token, recordSha256);
+    const opened = openResult(record);
+    if (!opened.ok) throw this.#damaged(sealed, opened.reason);
+    if (contentDigest(record) !== recordSha256)
+      throw this.#damaged(sealed, 'it is not the result that the ledger has decided for');
+    await this.#records.removeEarlier('failures', item, token);
+    return this.#put('results', opened.value, record);
+  }
+
+  async settle(): Promise<void> {
+    await this.#tables?.results.sync();
+    // After the table, which moves to a new file if its last sync has failed.
+    await this.#directories.sync();
+  }
+
+  async publishFailure(item: string, token: number, record: Uint8Array): Promise<void> {
+    const opened = openResult(record);
+    invariant(opened.ok, 'the record of a failure is whole');
+    await this.#stage.seal(item, token, record, true);
+    await this.#put('failures', opened.value, record);
+    await this.#tables?.failures.sync();
+    await this.#directories.sync();
+  }
+
+  async supersede(item: string, token: number): Promise<void> {
+    const hadResult = await this.#records.removeEarlier('results', item, token);
+    const hadFailure = await this.#records.removeEarlier('failures', item, token);
+    if (hadResult || hadFailure) await this.#directories.sync();
+  }
+
+  mayHaveTableLine(wasGrantedBefore: boolean): boolean {
+    this.#tableNames ??= [outputLayout.results, outputLayout.failures]
+      .flatMap((folder) => this.#files.list(folder))
+      .filter((name) => isTableName(name));
+    if (this.#tableNames.some((name) => !isTableName(name, this.#epoch))) return true;
+    return wasGrantedBefore && (this.#tables !== null || this.#tableNames.length > 0);
+  }
+
+  async resultFiles(
+    item: string,
+    token: number,
+    recordSha256: string,
+  ): Promise<OutputFile[] | null> {
+    const sealed = this.#files.read(outputLayout.sealed(item, token), RESULT_BYTES_MAX);
+    for (const record of [sealed, this.#records.read(item)]) {
+      if (record === null || contentDigest(record) !== recordSha256) continue;
+      const opened = openResult(record);
+      if (opened.ok) return opened.value.files;
+    }
+    return null;
+  }
+
+  discard(item: string, token: number): Promise<void> {
+    return this.#stage.discard(item, token);
+  }
+
+  /** The contents of a sealed stage first, then the record that names them. */
+  async #put(
+    folder: Folder,
+    result: Result,
+    record: Uint8Array,
+  ): Promise<'published' | 'duplicate'> {
+    const { item, token, reason } = result;
+    invariant(
+      (folder === 'failures') === (reason !== undefined),
+      'a record has a reason exactly if it is of a failure',
+    );
+    const attempt = outputLayout.attempt(item, token);
+    for (const file of stagedOf(result))
+      await this.#contents.place(`${attempt}/${file.path}`, outputLayout.file(file.sha256), file);
+    if (this.#tables === null) return this.#records.put(folder, result, record);
+    // An earlier run may have written a file for each record.
+    await this.#records.removeEarlier(folder, item, token);
+    await this.#tables[folder].append(record);
+    return 'published';
+  }
+
+  /** The stage is gone, which it is only after this result, or a later one, was published. */
+  #findPublished(
+    item: string,
+    token: number,
+    recordSha256: string,
+  ): 'published' | 'duplicate' | 'missing' {
+    const visible = this.#records.read(item);
+    if (visible === null) return 'missing';
+    if (contentDigest(visible) === recordSha256) {
+      this.#directories.noteName(outputLayout.result(item));
+      return 'published';
+    }
+    const opened = openResult(visible);
+    const isLater = opened.ok && opened.value.epoch === this.#epoch && opened.value.token > token;
+    return isLater ? 'duplicate' : 'missing';
+  }
+
+  /** A sealed result exists once: without it the decision for it cannot be carried out. */
+  #damaged(sealed: string, reason: string): FlockstepError {
+    const path = this.#files.hostPath(sealed);
+    const text = `${path}: ${reason}; put the right one back from a copy to go on`;
+    return new FlockstepError('E_RECORD', text, { details: { path, reason } });
+  }
+}

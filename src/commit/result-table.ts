@@ -1,0 +1,92 @@
+/**
+ * Records as lines of a few growing files (`--results table`): `<folder>/<job>-<16 hex>.jsonl`.
+ *
+ * Guarantee: when `sync` resolves, every line that was appended before is in a file whose fsync has
+ * never failed; that file's name is durable after the next sync of `directories`. Not guaranteed:
+ * that each line is whole or unique. After a crash or an error a record is written again.
+ */
+import { invariant } from '../assert.ts';
+import type { AppendOnlyFile, OutputFiles } from '../ports/output-files.ts';
+import { outputLayout, tableName } from '../protocol/output-layout.ts';
+import type { Directories } from './directories.ts';
+import type { Folder } from './result-files.ts';
+import { SerialQueue } from './serial-queue.ts';
+
+/** Readers load a table whole, so a longer one continues in a new file. */
+const TABLE_BYTES_MAX = 256 * 1024 * 1024;
+/** Bounds the memory of lines that are kept until they are synced. */
+const UNSYNCED_BYTES_MAX = 32 * 1024 * 1024;
+
+export class ResultTable {
+  readonly #files: OutputFiles;
+  readonly #directories: Directories;
+  readonly #folder: string;
+  readonly #epoch: string;
+  readonly #queue = new SerialQueue();
+  /** If there is one, it holds all of `#unsynced`. */
+  #file: AppendOnlyFile | null = null;
+  #fileBytes = 0;
+  #unsynced: Uint8Array[] = [];
+  #unsyncedBytes = 0;
+
+  constructor(
+    files: OutputFiles,
+    directories: Directories,
+    { folder, epoch }: { readonly folder: Folder; readonly epoch: string },
+  ) {
+    this.#files = files;
+    this.#directories = directories;
+    this.#folder = outputLayout[folder];
+    this.#epoch = epoch;
+  }
+
+  append(line: Uint8Array): Promise<void> {
+    return this.#queue.run(async () => {
+      if (this.#unsyncedBytes > UNSYNCED_BYTES_MAX) await this.#sync();
+      await this.#withFile((file) => file.append(line));
+      this.#unsynced.push(line);
+      this.#unsyncedBytes += line.length;
+      this.#fileBytes += line.length;
+    });
+  }
+
+  sync(): Promise<void> {
+    return this.#queue.run(() => this.#sync());
+  }
+
+  async #sync(): Promise<void> {
+    if (this.#unsynced.length === 0) return;
+    await this.#withFile((file) => file.sync());
+    invariant(this.#fileBytes >= this.#unsyncedBytes, 'the synced table holds all kept lines');
+    this.#unsynced = [];
+    this.#unsyncedBytes = 0;
+    if (this.#fileBytes > TABLE_BYTES_MAX) this.#close();
+  }
+
+  /** After any error the file is abandoned, and the next call writes the kept lines to a new one. */
+  async #withFile(use: (file: AppendOnlyFile) => Promise<void>): Promise<void> {
+    try {
+      await use(this.#file ?? (await this.#open()));
+    } catch (error) {
+      this.#close();
+      throw error;
+    }
+  }
+
+  async #open(): Promise<AppendOnlyFile> {
+    await this.#directories.make(this.#folder);
+    const file = await this.#files.createAppendOnly(this.#folder, (random) =>
+      tableName(this.#epoch, random),
+    );
+    this.#file = file;
+    this.#directories.noteName(`${this.#folder}/`);
+    for (const line of this.#unsynced) await file.append(line);
+    this.#fileBytes = this.#unsyncedBytes;
+    return file;
+  }
+
+  #close(): void {
+    this.#file?.close();
+    this.#file = null;
+  }
+}

@@ -1,0 +1,32 @@
+/**
+ * Errors by which the stage of an attempt says that its files cannot be published. Neither carries an
+ * `errno`, so that runtime/patience.ts does not repeat the step.
+ */
+import { FlockstepError, isFlockstepError } from '../errors.ts';
+
+/** True for the failure of an fsync itself, as opposed to the open before it. */
+export const isFailedSync = (error: unknown): error is FlockstepError =>
+  isFlockstepError(error) && error.code === 'E_STORE' && error.details['operation'] === 'sync';
+
+/** The kernel could not write what a command left. Only another run of the command restores it. */
+export const lostOutput = (failedSync: FlockstepError): FlockstepError =>
+  new FlockstepError('E_STORE', failedSync.message, {
+    details: { syncErrno: String(failedSync.details['errno']) },
+    cause: failedSync,
+  });
+
+/** The errno of a `lostOutput`; null for any other error. */
+export const lostOutputErrno = (error: unknown): string | null => {
+  const errno = isFlockstepError(error) ? error.details['syncErrno'] : null;
+  return typeof errno === 'string' ? errno : null;
+};
+
+export const changedOutput = (path: string): FlockstepError =>
+  new FlockstepError(
+    'E_STORE',
+    `${path}: changed after its command had ended (a process that it left behind?)`,
+    { details: { isOfCommand: true } },
+  );
+
+export const isChangedOutput = (error: unknown): error is FlockstepError =>
+  isFlockstepError(error) && error.details['isOfCommand'] === true;

@@ -1,0 +1,193 @@
+/** ports/output-files.ts on this host's file system calls. */
+import { randomBytes } from 'node:crypto';
+import { constants, existsSync, link, lstatSync, readdirSync, writeFile } from 'node:fs';
+import { promisify } from 'node:util';
+import { errnoOf, isFlockstepError, storeError } from '../errors.ts';
+import type {
+  AppendOnlyFile,
+  ContentFacts,
+  ContentRefusal,
+  OutputFiles,
+  TreeEntry,
+} from '../ports/output-files.ts';
+import { copyFileDurable, fsyncFile, hashKnownFile } from './content.ts';
+import {
+  FILE_MODE,
+  createOwnFile,
+  fsyncDescriptor,
+  fsyncDirectory,
+  makeDirectoryOnce,
+  removeTree,
+  renameIfPresent,
+  renameOver,
+  unlinkIfPresent,
+  unlinkQuietly,
+  writeAllAt,
+  writeNewFile,
+} from './durable.ts';
+import { turn } from './listing.ts';
+import { LINK_REFUSED } from './publish.ts';
+import { closeQuietly, isAbsent, readRegularFile } from './read.ts';
+import { withSyncSlot } from './sync-slots.ts';
+import { walkTree } from './walk.ts';
+
+const linkAsync = promisify(link);
+const writeFileAsync = promisify(writeFile);
+
+const temporaryIn = (directory: string): string =>
+  `${directory}/.${randomBytes(16).toString('hex')}`;
+
+/** A name that was removed, or replaced by something else, is checked by the caller afterwards. */
+const ignoreGone = (error: unknown): void => {
+  const errno = isFlockstepError(error) ? String(error.details['errno']) : '';
+  if (!/^(ENOENT|ENOTDIR|ELOOP)$/.test(errno)) throw error;
+};
+
+/** Removes what a failed write has left, unless another process has put a whole file there. */
+const removePartial = async (path: string, bytes: Uint8Array): Promise<void> => {
+  try {
+    const part = readRegularFile(path, bytes.length - 1);
+    if (part !== null && Buffer.compare(part, bytes.subarray(0, part.length)) === 0)
+      await unlinkQuietly(path);
+  } catch {
+    // The file is whole, or the next publication replaces it.
+  }
+};
+
+export class RealOutputFiles implements OutputFiles {
+  readonly #root: string;
+
+  constructor(root: string) {
+    this.#root = root;
+  }
+
+  hostPath(path: string): string {
+    return path === '' ? this.#root : `${this.#root}/${path}`;
+  }
+
+  exists(path: string): boolean {
+    return existsSync(this.hostPath(path));
+  }
+
+  isDirectory(path: string): boolean {
+    return lstatSync(this.hostPath(path), { throwIfNoEntry: false })?.isDirectory() === true;
+  }
+
+  list(path: string): string[] {
+    try {
+      return readdirSync(this.hostPath(path));
+    } catch (error) {
+      if (isAbsent(error)) return [];
+      throw storeError('list', this.hostPath(path), error);
+    }
+  }
+
+  walk(path: string, entriesMax: number): Promise<TreeEntry[] | null> {
+    return walkTree(this.hostPath(path), { entriesMax, tolerant: true });
+  }
+
+  read(path: string, maxBytes: number): Uint8Array | null {
+    return readRegularFile(this.hostPath(path), maxBytes);
+  }
+
+  hash(path: string, maxBytes: number, patienceMs = 0): Promise<ContentFacts | ContentRefusal> {
+    return hashKnownFile(this.hostPath(path), { maxBytes }, patienceMs);
+  }
+
+  makeDirectory(path: string): Promise<void> {
+    return makeDirectoryOnce(this.hostPath(path));
+  }
+
+  /** Synced through the descriptor that wrote it, which is told of every write error. */
+  async create(path: string, bytes: Uint8Array): Promise<boolean> {
+    const target = this.hostPath(path);
+    try {
+      const options = { flag: 'wx', mode: FILE_MODE, flush: true };
+      await withSyncSlot(() => writeFileAsync(target, bytes, options));
+      return true;
+    } catch (error) {
+      if (errnoOf(error) === 'EEXIST') return false;
+      await removePartial(target, bytes);
+      throw storeError('write', target, error);
+    }
+  }
+
+  async writeTemporary(directory: string, bytes: Uint8Array): Promise<string> {
+    const path = temporaryIn(directory);
+    const options = { durable: true, isOwn: true };
+    await withSyncSlot(() => writeNewFile(this.hostPath(path), bytes, options));
+    return path;
+  }
+
+  async copyTemporary(
+    directory: string,
+    source: string,
+    expected: { readonly sha256: string; readonly bytes: number },
+  ): Promise<string | null> {
+    const path = temporaryIn(directory);
+    const copied = await withSyncSlot(() =>
+      copyFileDurable(this.hostPath(source), this.hostPath(path), { maxBytes: expected.bytes }),
+    );
+    if (copied.kind === 'content' && copied.sha256 === expected.sha256) return path;
+    await unlinkQuietly(this.hostPath(path));
+    return null;
+  }
+
+  async createAppendOnly(
+    directory: string,
+    nameOf: (random: string) => string,
+  ): Promise<AppendOnlyFile> {
+    const path = this.hostPath(`${directory}/${nameOf(randomBytes(8).toString('hex'))}`);
+    const descriptor = createOwnFile(path, constants.O_WRONLY | constants.O_NOFOLLOW);
+    return {
+      append: async (bytes) => {
+        try {
+          writeAllAt(descriptor, bytes, null);
+        } catch (error) {
+          throw storeError('write', path, error);
+        }
+      },
+      sync: () => withSyncSlot(() => fsyncDescriptor(descriptor, path)),
+      close: () => closeQuietly(descriptor),
+    };
+  }
+
+  async link(source: string, target: string): Promise<'linked' | 'exists' | 'refused'> {
+    try {
+      await linkAsync(this.hostPath(source), this.hostPath(target));
+      return 'linked';
+    } catch (error) {
+      const errno = errnoOf(error) ?? '';
+      if (LINK_REFUSED.has(errno)) return 'refused';
+      // Any other error may be a lost reply.
+      if (errno === 'EEXIST' || this.exists(target)) return 'exists';
+      throw storeError('link', this.hostPath(target), error);
+    }
+  }
+
+  replace(temporary: string, target: string): Promise<void> {
+    return renameOver(this.hostPath(temporary), this.hostPath(target));
+  }
+
+  move(source: string, target: string): Promise<void> {
+    return renameIfPresent(this.hostPath(source), this.hostPath(target));
+  }
+
+  remove(path: string): Promise<void> {
+    return unlinkIfPresent(this.hostPath(path));
+  }
+
+  async removeTree(path: string): Promise<void> {
+    // A thousand stages may go one after the other, while workers and heartbeats need the event loop.
+    await turn();
+    await removeTree(this.hostPath(path));
+  }
+
+  syncFile(path: string): Promise<void> {
+    return withSyncSlot(() => fsyncFile(this.hostPath(path))).catch(ignoreGone);
+  }
+
+  syncDirectory(path: string): Promise<void> {
+    return withSyncSlot(() => fsyncDirectory(this.hostPath(path))).catch(ignoreGone);
+  }
+}

@@ -1,0 +1,33 @@
+/**
+ * Limits how many files of results one process syncs at once.
+ *
+ * An fsync occupies a thread of libuv's pool until the disk answers. One thread is always left for
+ * the ledger, the proof and the registers, so that a slow disk cannot make a master look dead. The
+ * pool is sized when Node starts (UV_THREADPOOL_SIZE, 4 by default) and cannot grow afterwards.
+ */
+
+const SYNCS_MAX = 16;
+const POOL_THREADS_DEFAULT = 4;
+
+export const syncSlotsFor = (poolSize: string | undefined): number => {
+  // As in libuv, a value that is no number means one thread.
+  const threads =
+    poolSize === undefined ? POOL_THREADS_DEFAULT : Number.parseInt(poolSize, 10) || 1;
+  return Math.max(1, Math.min(SYNCS_MAX, threads - 1));
+};
+
+let free = syncSlotsFor(process.env['UV_THREADPOOL_SIZE']);
+const waiting: (() => void)[] = [];
+
+/** Runs `sync` once a slot is free, in the order of the calls. */
+export const withSyncSlot = async <T>(sync: () => Promise<T>): Promise<T> => {
+  if (free > 0) free -= 1;
+  else await new Promise<void>((resolve) => waiting.push(resolve));
+  try {
+    return await sync();
+  } finally {
+    const next = waiting.shift();
+    if (next === undefined) free += 1;
+    else next();
+  }
+};

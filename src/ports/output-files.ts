@@ -1,0 +1,83 @@
+/**
+ * The file operations on which the commit path is built (commit/commit.ts), below one root directory.
+ *
+ * Paths are relative to the root and '/'-separated; '' is the root. No operation follows a symbolic
+ * link in the last component. A new or removed name is durable only after `syncDirectory` of its
+ * directory. Failures are store errors, and an operation that failed may have taken effect.
+ */
+
+export interface ContentFacts {
+  readonly kind: 'content';
+  readonly sha256: string;
+  readonly bytes: number;
+  /** Names of the file; more than one means that somebody else may change what is in it. */
+  readonly links: number;
+}
+
+export interface ContentRefusal {
+  readonly kind: 'absent' | 'unreadable' | 'too-large' | 'not-a-file';
+  readonly text: string;
+}
+
+export interface TreeEntry {
+  /** Relative to the directory that was walked. */
+  readonly name: string;
+  /** Closed: a directory that cannot be listed. */
+  readonly kind: 'file' | 'link' | 'other' | 'closed';
+  readonly utf8: boolean;
+}
+
+/** A file that one process holds open and appends to. Calls must not overlap. */
+export interface AppendOnlyFile {
+  append(bytes: Uint8Array): Promise<void>;
+  sync(): Promise<void>;
+  close(): void;
+}
+
+export interface OutputFiles {
+  /** For commands and for messages. Never written into a record. */
+  hostPath(path: string): string;
+  exists(path: string): boolean;
+  isDirectory(path: string): boolean;
+  /** Empty when the directory is absent. */
+  list(path: string): string[];
+  /** Everything but directories below `path`, sorted; null for more than `entriesMax` entries. */
+  walk(path: string, entriesMax: number): Promise<TreeEntry[] | null>;
+  /** Null when it is absent. Throws E_RECORD unless it is a regular file of at most `maxBytes`. */
+  read(path: string, maxBytes: number): Uint8Array | null;
+  /** Waits up to `patienceMs` for a file that this host does not see yet. */
+  hash(path: string, maxBytes: number, patienceMs?: number): Promise<ContentFacts | ContentRefusal>;
+
+  /** The parent must exist. An existing directory is fine; anything else throws E_DIRECTORY. */
+  makeDirectory(path: string): Promise<void>;
+  /** Writes a new file and syncs its data. False when the name is taken. */
+  create(path: string, bytes: Uint8Array): Promise<boolean>;
+  /** Writes a file under a fresh hidden name in `directory`, syncs its data, and returns its path. */
+  writeTemporary(directory: string, bytes: Uint8Array): Promise<string>;
+  /** The same for a copy of `source`. Null unless the copy has the expected digest. */
+  copyTemporary(
+    directory: string,
+    source: string,
+    expected: { readonly sha256: string; readonly bytes: number },
+  ): Promise<string | null>;
+  /** Creates an empty file in `directory` whose name is `nameOf` 16 random hex digits. */
+  createAppendOnly(directory: string, nameOf: (random: string) => string): Promise<AppendOnlyFile>;
+
+  /** 'refused': the file system has no hard links. */
+  link(source: string, target: string): Promise<'linked' | 'exists' | 'refused'>;
+  /** Renames a temporary file over `target`; removes it when that fails. */
+  replace(temporary: string, target: string): Promise<void>;
+  /** Renames `source`, if it is there. */
+  move(source: string, target: string): Promise<void>;
+  /** An absent name is fine. */
+  remove(path: string): Promise<void>;
+  removeTree(path: string): Promise<void>;
+
+  /**
+   * An absent file is fine. If the fsync itself fails, the error's `operation` is 'sync', and the
+   * data must count as lost: a second fsync may report success without writing anything.
+   */
+  syncFile(path: string): Promise<void>;
+  /** An absent directory is fine. May be called again after a failure. */
+  syncDirectory(path: string): Promise<void>;
+}

@@ -1,0 +1,231 @@
+/** The store of results on real files whose fsync fails: no data is relied on after that. */
+import assert from 'node:assert/strict';
+import fs from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join, relative } from 'node:path';
+import { test, type TestContext } from 'node:test';
+import { ResultStore } from '../../src/commit/result-store.ts';
+import { lostOutputErrno } from '../../src/commit/stage-errors.ts';
+import { storeError } from '../../src/errors.ts';
+import { openForReading } from '../../src/fs/open.ts';
+import { RealOutputFiles } from '../../src/fs/output-files.ts';
+import { syncSlotsFor, withSyncSlot } from '../../src/fs/sync-slots.ts';
+import { contentDigest } from '../../src/protocol/content.ts';
+import { outputLayout } from '../../src/protocol/output-layout.ts';
+import { buildResult } from '../../src/protocol/result.ts';
+import { noResult } from '../../src/runtime/attempt.ts';
+import { isPassing } from '../../src/runtime/patience.ts';
+import { isLaterAttempt, latestInTables } from '../../src/runtime/result-tables.ts';
+
+const EPOCH = 'e'.repeat(64);
+const ITEM = 'ab'.repeat(32);
+const OUTPUT = Buffer.from('long output\n');
+const STREAM = { sha256: contentDigest(OUTPUT), bytes: OUTPUT.length };
+const STORED = outputLayout.file(STREAM.sha256);
+const RESULT = outputLayout.result(ITEM);
+const BUDGETS = { outputFilesMax: 9, outputBytesMax: 99, outputFileBytesMax: 99 };
+
+const recordOf = (token: number, more: { isLong?: true; reason?: string } = {}): Uint8Array => {
+  const lease = { item: ITEM, name: 'x', token };
+  return buildResult({
+    epoch: EPOCH,
+    lease,
+    files: [],
+    result: noResult(lease, 1),
+    streams: { stdout: more.isLong ? STREAM : null, stderr: null },
+    ...(more.reason === undefined ? {} : { reason: more.reason }),
+  });
+};
+
+/** Logs each sync and link, and lets the next sync of a path fail. */
+const scene = (context: TestContext, results: 'files' | 'table' = 'files') => {
+  const root = fs.mkdtempSync(join(tmpdir(), 'flockstep-test-'));
+  context.after(() => fs.rmSync(root, { recursive: true, force: true }));
+  const calls: string[] = [];
+  let failing: RegExp | null = null;
+  const sync = async (path: string, real: () => Promise<void>): Promise<void> => {
+    if (failing?.test(path) === true) {
+      failing = null;
+      throw storeError('sync', path, { code: 'EIO' });
+    }
+    await real();
+    calls.push(`sync ${path}`);
+  };
+  class Files extends RealOutputFiles {
+    override syncFile(path: string) {
+      return sync(path, () => super.syncFile(path));
+    }
+    override syncDirectory(path: string) {
+      return sync(path, () => super.syncDirectory(path));
+    }
+    override link(source: string, target: string) {
+      calls.push(`link ${target}`);
+      return super.link(source, target);
+    }
+    override async createAppendOnly(directory: string, nameOf: (random: string) => string) {
+      const file = await super.createAppendOnly(directory, nameOf);
+      calls.push('new table');
+      return { ...file, sync: () => sync('table', () => file.sync()) };
+    }
+  }
+  const open = (epoch = EPOCH, how = results) =>
+    new ResultStore(new Files(root), { epoch, results: how, budgets: BUDGETS });
+  const store = open();
+  const at = (path: string): string => join(root, path);
+  const write = (path: string, bytes: Uint8Array): void => {
+    fs.mkdirSync(dirname(at(path)), { recursive: true });
+    fs.writeFileSync(at(path), bytes);
+  };
+  const publish = async (token: number, record = recordOf(token)) => {
+    await store.seal(ITEM, token, [], record, true);
+    return store.publish(ITEM, token, contentDigest(record), record);
+  };
+  const spool = (token: number): string => {
+    const path = outputLayout.stream(ITEM, token, 'stdout');
+    write(path, OUTPUT);
+    return path;
+  };
+  const failNext = (path: RegExp): void => void (failing = path);
+  return { root, store, open, calls, at, write, publish, spool, failNext };
+};
+
+test('long output of a failure is synced before it enters files/, and its names after', async (t) => {
+  const { store, calls, spool } = scene(t);
+  const staged = spool(1);
+  await store.publishFailure(ITEM, 1, recordOf(1, { isLong: true, reason: 'bad' }));
+  const linked = calls.indexOf(`link ${STORED}`);
+  assert.ok(calls.slice(0, linked).includes(`sync ${staged}`), calls.join('\n'));
+  for (const path of [dirname(STORED), 'files', 'failures/ab', 'failures', ''])
+    assert.ok(calls.slice(linked).includes(`sync ${path}`), path);
+});
+
+test('every directory above a spooled file is synced, although a worker made it', async (t) => {
+  const { store, calls, spool } = scene(t);
+  const attempt = dirname(spool(1));
+  await store.seal(ITEM, 1, [], recordOf(1, { isLong: true }), true);
+  for (const path of [attempt, dirname(attempt), dirname(dirname(attempt)), ''])
+    assert.ok(calls.includes(`sync ${path}`), path);
+});
+
+test('a staged file whose sync fails is lost, and the step is not one to repeat', async (t) => {
+  const { at, publish, spool, failNext } = scene(t);
+  spool(1);
+  failNext(/stdout$/);
+  await assert.rejects(
+    publish(1, recordOf(1, { isLong: true })),
+    (error) => lostOutputErrno(error) === 'EIO' && !isPassing(error),
+  );
+  assert.ok(!fs.existsSync(at(STORED)));
+});
+
+for (const state of ['whole', 'unwritable', 'cut short', 'empty'] as const)
+  test(`a content that an earlier release left unsynced and ${state} becomes durable`, async (t) => {
+    const { calls, at, write, publish, spool, failNext } = scene(t);
+    const length = { whole: 99, unwritable: 99, 'cut short': 4, empty: 0 }[state];
+    write(STORED, OUTPUT.subarray(0, length));
+    const { ino } = fs.statSync(at(STORED));
+    if (state === 'unwritable') failNext(new RegExp(STORED));
+    spool(2);
+    await publish(2, recordOf(2, { isLong: true }));
+    assert.deepEqual(fs.readFileSync(at(STORED)), OUTPUT);
+    assert.equal(calls.includes(`sync ${STORED}`), state === 'whole');
+    assert.equal(fs.statSync(at(STORED)).ino === ino, state === 'whole');
+  });
+
+test('a record whose fsync has failed is written to a new file', async (t) => {
+  const { at, publish } = scene(t);
+  const failing = (_: number, done: (error: Error) => void): void =>
+    done(Object.assign(new Error('EIO'), { code: 'EIO' }));
+  t.mock.method(fs, 'fsync').mock.mockImplementationOnce(failing as typeof fs.fsync);
+  await assert.rejects(publish(1), /EIO/);
+  const { ino } = fs.statSync(at(RESULT));
+  assert.equal(await publish(1), 'published');
+  assert.notEqual(fs.statSync(at(RESULT)).ino, ino);
+  assert.deepEqual(fs.readFileSync(at(RESULT)), Buffer.from(recordOf(1)));
+});
+
+test('a record that was cut short is replaced, a later one is not', async (t) => {
+  const { at, write, publish } = scene(t);
+  for (const length of [0, 1, 200]) {
+    write(RESULT, recordOf(2).subarray(0, length));
+    assert.equal(await publish(2), 'published');
+  }
+  assert.equal(await publish(1), 'duplicate');
+  assert.deepEqual(fs.readFileSync(at(RESULT)), Buffer.from(recordOf(2)));
+  assert.deepEqual(fs.readdirSync(dirname(at(RESULT))), [`${ITEM}.json`]);
+});
+
+test('superseding removes earlier records durably and keeps later ones', async (t) => {
+  const { store, calls, at, publish } = scene(t);
+  await publish(1);
+  await store.publishFailure(ITEM, 3, recordOf(3, { reason: 'bad' }));
+  calls.length = 0;
+  await store.supersede(ITEM, 2);
+  assert.ok(fs.existsSync(at(outputLayout.replaced(ITEM, { epoch: EPOCH, token: 1 }))));
+  assert.ok(!fs.existsSync(at(RESULT)) && fs.existsSync(at(outputLayout.failure(ITEM))));
+  assert.ok(calls.includes('sync results/ab') && calls.includes('sync history/ab'));
+  await store.supersede(ITEM, 4);
+  assert.ok(!fs.existsSync(at(outputLayout.failure(ITEM))));
+  assert.equal(calls.at(-1)?.startsWith('sync '), true);
+});
+
+test('a directory whose sync has failed is synced by the next call', async (t) => {
+  const { store, calls, publish, failNext } = scene(t);
+  await publish(1);
+  failNext(/^results\/ab$/);
+  await assert.rejects(store.settle(), /EIO/);
+  calls.length = 0;
+  await store.settle();
+  assert.deepEqual(calls, ['sync results/ab']);
+});
+
+test('after a failed sync a table moves to a new file, whose name is synced', async (t) => {
+  const { root, store, calls, at, publish, failNext } = scene(t, 'table');
+  await publish(1);
+  await store.settle();
+  const [first = ''] = fs.readdirSync(at('results'));
+  await publish(3);
+  failNext(/table/);
+  await assert.rejects(store.settle(), /EIO/);
+  calls.length = 0;
+  await store.settle();
+  assert.deepEqual(calls.slice(0, 2), ['new table', 'sync table']);
+  assert.ok(calls.includes('sync results'));
+  const second = at(`results/${fs.readdirSync(at('results')).find((name) => name !== first)}`);
+  assert.deepEqual(fs.readFileSync(second), Buffer.from(recordOf(3)));
+  fs.appendFileSync(second, recordOf(9).subarray(0, 300));
+  const latest = latestInTables(openForReading(root), EPOCH).get(ITEM);
+  assert.equal(latest?.result.token, 3);
+  assert.ok([relative(root, second), `results/${first}`].includes(latest.path));
+});
+
+test('an item may have a line if it ran before, or if another job has left a table', async (t) => {
+  const { store, open, publish } = scene(t, 'table');
+  const answers = (each: ResultStore) => [false, true].map((was) => each.mayHaveTableLine(was));
+  assert.deepEqual(answers(open(EPOCH, 'files')), [false, false]);
+  assert.deepEqual(answers(store), [false, true]);
+  await publish(1);
+  assert.deepEqual(answers(open(EPOCH, 'files')), [false, true]);
+  assert.deepEqual(answers(open('f'.repeat(64), 'files')), [true, true]);
+});
+
+test('within a job the token orders attempts, whatever the clocks say', () => {
+  const first = { epoch: EPOCH, token: 1, startedAt: 9 };
+  assert.ok(isLaterAttempt({ epoch: EPOCH, token: 2, startedAt: 1 }, first));
+  assert.ok(!isLaterAttempt({ epoch: 'f'.repeat(64), token: 2, startedAt: 1 }, first));
+});
+
+test('syncs leave one thread of the pool free, and are at most 16', async () => {
+  const sizes = [undefined, '1', '2', '17', '128', 'many'];
+  assert.deepEqual(sizes.map(syncSlotsFor), [3, 1, 1, 16, 16, 1]);
+  let running = 0;
+  let most = 0;
+  const sync = async (): Promise<void> => {
+    most = Math.max(most, ++running);
+    await new Promise((resolve) => setImmediate(resolve));
+    running -= 1;
+    throw new Error('a failure frees its slot');
+  };
+  await Promise.allSettled(Array.from({ length: 40 }, () => withSyncSlot(sync)));
+  assert.equal(most, syncSlotsFor(process.env['UV_THREADPOOL_SIZE']));
+});
