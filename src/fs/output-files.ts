@@ -1,6 +1,6 @@
 /** ports/output-files.ts on this host's file system calls. */
 import { randomBytes } from 'node:crypto';
-import { constants, existsSync, link, lstatSync, readdirSync, writeFile } from 'node:fs';
+import { closeSync, constants, existsSync, link, lstatSync, open, readdirSync } from 'node:fs';
 import { promisify } from 'node:util';
 import { errnoOf, isFlockstepError, storeError } from '../errors.ts';
 import type {
@@ -28,11 +28,14 @@ import {
 import { turn } from './listing.ts';
 import { LINK_REFUSED } from './publish.ts';
 import { closeQuietly, isAbsent, readRegularFile } from './read.ts';
-import { withSyncSlot } from './sync-slots.ts';
+import { limitTo, withSyncSlot } from './sync-slots.ts';
 import { walkTree } from './walk.ts';
 
 const linkAsync = promisify(link);
-const writeFileAsync = promisify(writeFile);
+const openAsync = promisify(open);
+
+/** New files stay open until their sync, and a process may have as few as 1024 descriptors. */
+const withDescriptor = limitTo(256);
 
 const temporaryIn = (directory: string): string =>
   `${directory}/.${randomBytes(16).toString('hex')}`;
@@ -41,6 +44,23 @@ const temporaryIn = (directory: string): string =>
 const ignoreGone = (error: unknown): void => {
   const errno = isFlockstepError(error) ? String(error.details['errno']) : '';
   if (!/^(ENOENT|ENOTDIR|ELOOP)$/.test(errno)) throw error;
+};
+
+/**
+ * Syncs through the descriptor that wrote the file, because that one is told of every write error.
+ * Only the sync waits for a slot: when the files of a batch are all written first, their syncs take
+ * less than half the processor time.
+ */
+const createSynced = async (path: string, bytes: Uint8Array): Promise<void> => {
+  const descriptor = await openAsync(path, 'wx', FILE_MODE);
+  try {
+    writeAllAt(descriptor, bytes, null);
+    await withSyncSlot(() => fsyncDescriptor(descriptor, path));
+  } catch (error) {
+    closeQuietly(descriptor);
+    throw error;
+  }
+  closeSync(descriptor);
 };
 
 /** Removes what a failed write has left, unless another process has put a whole file there. */
@@ -98,12 +118,10 @@ export class RealOutputFiles implements OutputFiles {
     return makeDirectoryOnce(this.hostPath(path));
   }
 
-  /** Synced through the descriptor that wrote it, which is told of every write error. */
   async create(path: string, bytes: Uint8Array): Promise<boolean> {
     const target = this.hostPath(path);
     try {
-      const options = { flag: 'wx', mode: FILE_MODE, flush: true };
-      await withSyncSlot(() => writeFileAsync(target, bytes, options));
+      await withDescriptor(() => createSynced(target, bytes));
       return true;
     } catch (error) {
       if (errnoOf(error) === 'EEXIST') return false;

@@ -16,18 +16,23 @@ export const syncSlotsFor = (poolSize: string | undefined): number => {
   return Math.max(1, Math.min(SYNCS_MAX, threads - 1));
 };
 
-let free = syncSlotsFor(process.env['UV_THREADPOOL_SIZE']);
-const waiting: (() => void)[] = [];
+type Limit = <T>(task: () => Promise<T>) => Promise<T>;
 
-/** Runs `sync` once a slot is free, in the order of the calls. */
-export const withSyncSlot = async <T>(sync: () => Promise<T>): Promise<T> => {
-  if (free > 0) free -= 1;
-  else await new Promise<void>((resolve) => waiting.push(resolve));
-  try {
-    return await sync();
-  } finally {
-    const next = waiting.shift();
-    if (next === undefined) free += 1;
-    else next();
-  }
+/** Runs at most `count` tasks at once, in the order of the calls. */
+export const limitTo = (count: number): Limit => {
+  let free = count;
+  const waiting: (() => void)[] = [];
+  return async (task) => {
+    if (free > 0) free -= 1;
+    else await new Promise<void>((resolve) => waiting.push(resolve));
+    try {
+      return await task();
+    } finally {
+      const next = waiting.shift();
+      if (next === undefined) free += 1;
+      else next();
+    }
+  };
 };
+
+export const withSyncSlot = limitTo(syncSlotsFor(process.env['UV_THREADPOOL_SIZE']));

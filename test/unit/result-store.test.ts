@@ -58,6 +58,11 @@ const scene = (context: TestContext, results: 'files' | 'table' = 'files') => {
     override syncDirectory(path: string) {
       return sync(path, () => super.syncDirectory(path));
     }
+    override async create(path: string, bytes: Uint8Array) {
+      const isCreated = await super.create(path, bytes);
+      if (isCreated) await sync(path, async () => undefined);
+      return isCreated;
+    }
     override link(source: string, target: string) {
       calls.push(`link ${target}`);
       return super.link(source, target);
@@ -133,10 +138,8 @@ for (const state of ['whole', 'unwritable', 'cut short', 'empty'] as const)
   });
 
 test('a record whose fsync has failed is written to a new file', async (t) => {
-  const { at, publish } = scene(t);
-  const failing = (_: number, done: (error: Error) => void): void =>
-    done(Object.assign(new Error('EIO'), { code: 'EIO' }));
-  t.mock.method(fs, 'fsync').mock.mockImplementationOnce(failing as typeof fs.fsync);
+  const { at, publish, failNext } = scene(t);
+  failNext(/\.json$/);
   await assert.rejects(publish(1), /EIO/);
   const { ino } = fs.statSync(at(RESULT));
   assert.equal(await publish(1), 'published');
