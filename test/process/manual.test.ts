@@ -80,6 +80,10 @@ test('many-files.md: which files, what they are called, what comes back', (conte
   assert.equal(exported, readFileSync(join(place, 'cases/alpha/y.cnf'), 'utf8'));
 });
 
+test('running-again.md: a narrower run, and its results', (context) => {
+  runPage(context, 'docs/how-to/running-again.md', 1);
+});
+
 test('sweep.md: three parameters, and a table of what came out', (context) => {
   const place = runPage(context, 'docs/how-to/sweep.md', 3);
   const rows = tableOf(place, 'sweep.csv');
