@@ -9,7 +9,7 @@ const DEPTH = 4;
 const LEAVES = 2 ** DEPTH;
 const SEEDS = amount('FLOCKSTEP_SEEDS', 12, 200);
 
-test('P-246: every descendant of a named input runs, and no other, whenever a master dies', async () => {
+test('P-164: every descendant of a named input runs, and no other, whenever a master dies', async () => {
   let killed = 0;
   for (let seed = 1; seed <= SEEDS; seed++)
     await simulate({ seed, clients: 3 }, async (world) => {

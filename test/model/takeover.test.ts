@@ -72,7 +72,9 @@ const rounds = async (context: TestContext, victim: number, ttlMs: number): Prom
     assert.ok(seenMs >= ttlMs - beatMs, 'nobody is dropped before the TTL');
     const lateMs = HEARTBEAT_MS + ttlMs / LOOKS_IN_TTL + SLACK_MS;
     assert.ok(seenMs <= ttlMs + lateMs, `noticed after ${seenMs} ms`);
-    assert.ok(provedMs <= seenMs + PROOF_MS, `proved ${provedMs - seenMs} ms later`);
+    // The other member learns of the view at its next look.
+    const proofMs = ttlMs / LOOKS_IN_TTL + PROOF_MS;
+    assert.ok(provedMs <= seenMs + proofMs, `proved ${provedMs - seenMs} ms later`);
   }
 };
 

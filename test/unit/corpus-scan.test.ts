@@ -144,7 +144,7 @@ test('a list: read by rank 0, named as listed; what others may not see is stored
   assert.deepEqual(names(entries), ['one', 'two', `${root}/three`, 'absent', '.']);
   assert.deepEqual(
     entries.map((entry) => (entry.kind === 'input' ? entry.input.id : entry.reason)),
-    [sha256('same'), sha256('same'), sha256('three'), 'unreadable', directoryContent('.')],
+    [sha256('same'), sha256('same'), sha256('three'), 'unreadable', directoryContent('inputs')],
   );
   const inputRoot = join(directory, 'epochs', EPOCH, 'inputs');
   assert.deepEqual(
@@ -171,7 +171,7 @@ test('standard input is a list relative to the working directory', async (t) => 
   const stream = Readable.from([text.subarray(0, 5), text.subarray(5)]);
   const entries = await collect(corpus({ kind: 'stdin', stream }).scan(one));
   const parameters = [{ name: '#', value: '1' }];
-  const input = { name: `${inputs}/one`, id: sha256('one'), bytes: 3, parameters };
+  const input = { name: `${inputs}/one`, origin: `${inputs}/one`, id: sha256('one'), bytes: 3, parameters };
   assert.deepEqual(entries, [{ kind: 'input', input }]);
 });
 

@@ -283,8 +283,8 @@ test('Z2 a watched file is taken as it was found; it may be written anew', async
   }
   const id = contentDigest(Buffer.from('before'));
   const facts = { id, bytes: 6, stored: true };
-  assert.deepEqual(found.get(name), { name, ...facts, oncePerContent: true });
-  assert.deepEqual(found.get('plain'), { name: 'plain', ...facts });
+  assert.deepEqual(found.get(name), { name, origin: `in/${name}`, ...facts, oncePerContent: true });
+  assert.deepEqual(found.get('plain'), { name: 'plain', origin: 'in/plain', ...facts });
   rmSync(join(inputs, name));
   put(inputs, { [name]: 'trimmed' });
   // An earlier release does not say that it is stored.

@@ -15,13 +15,15 @@ test('a listing is whole once each of its shares is in the ledger', () => {
   assert.deepEqual(wholeListing([whole, share('b')]), whole);
 });
 
+const withOrigin = (name: string): string => `${name}\0in/${name}`;
+
 test('each share tells the whole listing; an input that is gone meanwhile makes it another one', async (context) => {
   const { inputs, corpus } = ground(context);
   put(inputs, { b: '2', a: '1', 'c/d': '3' });
   for (const rank of [0, 1, 2]) {
     const names: string[] = [];
     await scan(corpus(), { rank, size: 2, listed: (name) => void names.push(name) });
-    assert.deepEqual(names, ['a', 'b', 'c/d']);
+    assert.deepEqual(names, ['a', 'b', 'c/d'].map(withOrigin));
   }
   const names: string[] = [];
   const listed = (name: string): void => {
@@ -29,7 +31,7 @@ test('each share tells the whole listing; an input that is gone meanwhile makes 
     rmSync(join(inputs, 'b'), { force: true });
   };
   await scan(corpus(), { rank: 0, size: 1, listed });
-  assert.deepEqual(names, ['a', 'b', 'c/d', 'b']);
+  assert.deepEqual(names, ['a', 'b', 'c/d', 'b'].map(withOrigin));
 });
 
 test('sources are equal for the very same directory, under whatever path', (context) => {

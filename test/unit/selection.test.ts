@@ -77,7 +77,7 @@ const restored = (picture: ShardPicture): ShardState => {
   return decoded.state;
 };
 
-test('P-244: a new selection holds no item, and an item outside it cannot be claimed', () => {
+test('P-162: a new selection holds no item, and an item outside it cannot be claimed', () => {
   const state = afterFirstRun();
   assert.equal(write(state, 2, []), '');
   const none = { pending: 0, leased: 0, committing: 0, failed: 0 };
