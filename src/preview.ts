@@ -34,7 +34,7 @@ import { ledgerCopy } from './runtime/ledger-copy.ts';
 import { readLedger } from './runtime/ledger-reader.ts';
 import { Selector } from './runtime/ledger-selector.ts';
 import type { LedgerPorts } from './runtime/ledger-types.ts';
-import { OlderContents } from './runtime/older-contents.ts';
+import { CorrectedInputs } from './runtime/corrected-inputs.ts';
 import type { MasterOptions } from './runtime/options.ts';
 import { foreseeRound } from './runtime/rounds.ts';
 import { checkContinued, lastSelection } from './runtime/selections.ts';
@@ -83,7 +83,7 @@ const selectInputs = async (
     if (entry.kind === 'refused') refused.push(entry);
   }
   await selector.add(found);
-  await new OlderContents(selector).withdrawFailed(found);
+  await new CorrectedInputs(selector).withdrawFailed(found);
   return { found, refused };
 };
 

@@ -44,7 +44,7 @@ import {
 } from './protocol/result.ts';
 import { lastLine } from './protocol/text.ts';
 import type { Sources, Transaction, View } from './protocol/records.ts';
-import { isCurrent } from './protocol/selection.ts';
+import { isSelected } from './protocol/selection.ts';
 import { supersededAmong } from './protocol/superseded.ts';
 import { placeOf, valuesOf } from './protocol/values.ts';
 import { LatestEndings, type Ending } from './runtime/endings.ts';
@@ -133,7 +133,7 @@ const resultOf = (
     content: state?.content ?? attempt?.content ?? item,
     name: state?.name ?? attempt?.name ?? null,
     origin: (state?.byName === true ? undefined : state?.origin) ?? attempt?.origin ?? null,
-    current: state === undefined || isCurrent(state, selection),
+    current: state === undefined || isSelected(state, selection),
     superseded: false,
     parameters: state?.parameters ?? attempt?.parameters ?? [],
     status,

@@ -12,7 +12,7 @@ import { layout } from '../protocol/layout.ts';
 import { duration, jsonText, plural, printable } from '../observe/text.ts';
 import type { ShardState } from '../protocol/ledger.ts';
 import { LatestEndings } from '../runtime/endings.ts';
-import { isCurrent } from '../protocol/selection.ts';
+import { isSelected } from '../protocol/selection.ts';
 import { readJob } from '../runtime/job.ts';
 import { readLedger } from '../runtime/ledger-reader.ts';
 import { readResults } from '../results.ts';
@@ -258,7 +258,7 @@ const askedItem = async (job: Job, query: string): Promise<Asked> => {
   // An item of an earlier run must not hide the current one of the same name.
   const isPlain =
     job.output === null ||
-    (open.length > 0 && open.every(({ state }) => isCurrent(state, selection)));
+    (open.length > 0 && open.every(({ state }) => isSelected(state, selection)));
   const named = isPlain ? open : await findByResult(job, query);
   const file = named.length > 0 ? null : await idOfFile(query);
   const found = file === null || job.states === null ? named : findItems(job.states, file);

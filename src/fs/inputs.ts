@@ -1,9 +1,9 @@
 /**
  * Inputs on real file systems: found in directories and lists, and opened when their turn comes.
  *
- * Inputs of a directory stay where they are and are found again by their origin (input-origins.ts); each execution checks
- * that the content is still the one that was imported. A symbolic link in it is followed when it
- * leads to a regular file, and refused otherwise (a linked directory could lead anywhere, also into
+ * Inputs of a directory stay where they are and are found again by their origin (input-origins.ts); each
+ * execution checks that the content is still the one that was imported. A symbolic link in it is followed when
+ * it leads to a regular file, and refused otherwise (a linked directory could lead anywhere, also into
  * a circle). Hidden names and what jobs of flockstep have written are left out.
  *
  * What a watched directory holds is copied into the job's own store (a fuzzer rewrites its entries); of

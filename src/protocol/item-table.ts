@@ -4,7 +4,7 @@
  *
  *   done item = row of 60 bytes: key (32) ‖ token (4) ‖ 1 + index of its record, or 0 (4)
  *               ‖ round (4) ‖ digest of its identity (16)
- *               ‖ a mark of 12 bytes: selection and superseded (4) ‖ digest of size and time (8)
+ *               ‖ a mark of 12 bytes: selection (4) ‖ digest of size and time (8)
  *               ‖ an entry of 4 bytes in a hash index that is between 3/8 and 3/4 full
  *               ‖ 32 bytes of its record if it had a result
  *

@@ -44,8 +44,6 @@ export interface ItemState extends ItemInput {
   readonly losses?: number;
   /** The last selection that named it (selection.ts); left out: 0. */
   readonly selection?: number;
-  /** Its watched file has a newer content. */
-  readonly superseded?: true;
   readonly cancelled?: true;
 }
 

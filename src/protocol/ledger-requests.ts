@@ -94,7 +94,6 @@ export type Request =
     }
   /** A failed item is run again. */
   | { readonly kind: 'retry'; readonly item: string }
-  | { readonly kind: 'supersede'; readonly item: string }
   | {
       readonly kind: 'release' | 'revoke' | 'withdraw';
       readonly item: string;
@@ -116,7 +115,6 @@ export type Outcome =
       readonly twins: readonly NewItem[];
     }
   | { readonly kind: 'claim'; readonly leases: readonly Lease[] }
-  | { readonly kind: 'superseded' }
   | { readonly kind: 'moved'; readonly phase: Exclude<Phase, 'leased'> }
   | { readonly kind: 'refused'; readonly refusal: LeaseRefusal };
 
@@ -240,8 +238,6 @@ const prepareOne = (draft: Draft, request: Request, operations: Operation[]): Ou
       return prepareClaim(draft, request, operations);
     case 'retry':
       return prepareRetry(draft, request.item, operations);
-    case 'supersede':
-      return prepareSupersede(draft, request, operations);
     case 'complete':
     case 'commit':
     case 'finish':
@@ -295,16 +291,6 @@ const namingOf = (
   if (kind === 'again') return { kind, item, ...inputOf(found), token: known.grants };
   const input = changedInput(known, found);
   return input === null ? { kind, item } : { kind, item, input };
-};
-
-const prepareSupersede = (
-  draft: Draft,
-  operation: OperationOf<'supersede'>,
-  operations: Operation[],
-): Outcome => {
-  if (draft.apply(operation) !== null) return { kind: 'refused', refusal: 'unknown' };
-  operations.push(operation);
-  return { kind: 'superseded' };
 };
 
 const prepareRetry = (draft: Draft, item: string, operations: Operation[]): Outcome => {

@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto';
 import type { ShardState } from './ledger.ts';
 import type { CommandChange, JobRound } from './rounds.ts';
-import { isCurrent } from './selection.ts';
+import { isSelected } from './selection.ts';
 
 export interface LedgerCounts {
   readonly items: number;
@@ -55,7 +55,7 @@ export const changedIn = (
     for (const [, state] of items) {
       const { phase, round = 0 } = state;
       const isFinished = phase === 'done' || phase === 'committing' || phase === 'failed';
-      if (!isFinished || !changes.has(round) || !isCurrent(state, selection)) continue;
+      if (!isFinished || !changes.has(round) || !isSelected(state, selection)) continue;
       finished += 1;
       latest = Math.max(latest, round);
     }

@@ -253,8 +253,6 @@ const stepItem = (
     }
     case 'select':
       return selectItem(item, operation, selection);
-    case 'supersede':
-      return { ...item, superseded: true };
     case 'cancel':
       return cancelItem(item, operation, actor);
     case 'withdraw':

@@ -15,14 +15,8 @@ import { PLACE, valuesOf } from './values.ts';
 export const isSelected = (item: Pick<ItemState, 'selection'>, selection: number): boolean =>
   (item.selection ?? 0) >= selection;
 
-/** Whether the item stands for what its input holds now. */
-export const isCurrent = (item: ItemState, selection: number): boolean =>
-  isSelected(item, selection) && item.superseded !== true;
-
 export const isSetAside = (item: ItemState, selection: number): boolean =>
-  item.phase === 'failed'
-    ? !isCurrent(item, selection)
-    : item.phase === 'pending' && !isSelected(item, selection);
+  (item.phase === 'pending' || item.phase === 'failed') && !isSelected(item, selection);
 
 /** A committing item counts too, because its result is decided. */
 export const hasResult = ({ phase }: ItemState): boolean =>
@@ -38,10 +32,7 @@ export const selectItem = (
   item: ItemState,
   { input }: OperationOf<'select'>,
   selection: number,
-): ItemState => {
-  const { superseded: _, ...named } = input === undefined ? item : withInput(item, input);
-  return inSelection(named, selection);
-};
+): ItemState => inSelection(input === undefined ? item : withInput(item, input), selection);
 
 /** What a run asks for the finished items that it names. */
 export interface RerunRule {
@@ -60,8 +51,8 @@ export const operationFor = (
   const { phase, round = 0 } = item;
   if (phase === 'withdrawn') return 'again';
   if ((phase === 'done' || phase === 'failed') && outdated?.has(round) === true) return 'again';
-  if (phase === 'failed' && retriesFailed && !isSelected(item, selection)) return 'again';
-  return isCurrent(item, selection) ? null : 'select';
+  if (isSelected(item, selection)) return null;
+  return phase === 'failed' && retriesFailed ? 'again' : 'select';
 };
 
 /**

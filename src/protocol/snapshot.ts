@@ -336,5 +336,5 @@ export const difference = (one: ShardState, other: ShardState): string | null =>
 const ITEM_KEYS = [
   ...(['phase', 'name', 'bytes', 'parent', 'adopted', 'grants', 'attempts', 'owner'] as const),
   ...(['record', 'sealed', 'reason', 'content', 'stored', 'round', 'losses'] as const),
-  ...(['origin', 'selection', 'superseded'] as const),
+  ...(['origin', 'selection'] as const),
 ];

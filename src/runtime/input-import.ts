@@ -20,7 +20,7 @@ import type { NewItem } from '../protocol/ledger-requests.ts';
 import type { WorkCounters } from './attempt.ts';
 import type { Ledger } from './ledger.ts';
 import type { Selector } from './ledger-selector.ts';
-import { OlderContents } from './older-contents.ts';
+import { CorrectedInputs } from './corrected-inputs.ts';
 import type { MasterEvent } from './options.ts';
 import { repeated } from './patience.ts';
 
@@ -80,7 +80,7 @@ export class InputImport {
   /** Of a look that was shared: whether the others have to be asked what they saw. */
   private isShared: Share | null = null;
   private readonly refused = new Set<string>();
-  private readonly older: OlderContents;
+  private readonly corrected: CorrectedInputs;
   private firstPauseMs: number | null = null;
   /** A watched directory has been looked at for long enough to know what it held at the start. */
   hasWatched = false;
@@ -92,7 +92,7 @@ export class InputImport {
 
   constructor(context: ImportContext) {
     this.context = context;
-    this.older = new OlderContents(context.ledger.inputs);
+    this.corrected = new CorrectedInputs(context.ledger.inputs);
     const sources = context.corpus.sources?.() ?? null;
     if (sources === null) return;
     const digest = new TextsDigest();
@@ -307,11 +307,10 @@ export class InputImport {
     const { added, again } = await ledger.add(items, this.ending.signal);
     counters.imported += added + again;
     this.added += added;
-    const withdrawn = await this.older.withdrawFailed(items);
+    const withdrawn = await this.corrected.withdrawFailed(items);
     await Promise.all(
       withdrawn.map(async ({ item, token }) => corpus.supersede?.(item, token + 1)),
     );
-    if (this.firstPauseMs !== null) await this.older.supersede(items);
     nudge();
   }
 

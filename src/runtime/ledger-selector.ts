@@ -8,7 +8,7 @@
 import { invariant } from '../assert.ts';
 import type { OutputFile } from '../ports/corpus.ts';
 import type { Log } from '../ports/log.ts';
-import { identityOf } from '../protocol/item-input.ts';
+import { identityOf, inputOf } from '../protocol/item-input.ts';
 import { nameDigest, twinKey } from '../protocol/item-key.ts';
 import type { ItemState } from '../protocol/lease.ts';
 import { shardOf, type ShardState } from '../protocol/ledger.ts';
@@ -27,6 +27,8 @@ export interface Added {
 }
 
 type Tally = { -readonly [K in keyof Added]: number };
+
+const noTally = (): Tally => ({ added: 0, again: 0, known: 0 });
 
 export type SelectorOptions = Pick<
   LedgerOptions,
@@ -50,7 +52,8 @@ export class Selector {
   selection: number;
   private readonly options: SelectorOptions;
   private readonly ledger: SelectorLedger;
-  private hasWarned = false;
+  /** Resolves when the items below missing results are selected; null until a result is missing. */
+  private unfollowed: Promise<void> | null = null;
 
   constructor(options: SelectorOptions, ledger: SelectorLedger) {
     this.options = options;
@@ -70,6 +73,8 @@ export class Selector {
    * aborted, items whose descendants have not all been found stay outside.
    */
   async add(items: readonly NewItem[], signal?: AbortSignal): Promise<Added> {
+    for (const item of items)
+      invariant(isNewItem(item), `an item can be written: ${JSON.stringify(item).slice(0, 256)}`);
     const wanted = items.filter(({ parent }) => {
       const state = parent === null ? undefined : this.stateOf(parent);
       return state === undefined || isSelected(state, this.selection);
@@ -138,7 +143,7 @@ export class Selector {
     rule: RerunRule,
     signal?: AbortSignal,
   ): Promise<Added> {
-    const tally = { added: 0, again: 0, known: 0 };
+    const tally = noTally();
     // The first selection of a job has no earlier results to follow.
     if (this.options.filesOf === undefined || this.selection <= 1) {
       await this.name(items, rule, tally);
@@ -147,7 +152,7 @@ export class Selector {
     await this.ledger.readAll();
     const met = new Set<string>();
     const parents: NewItem[][] = [];
-    const tallyAt = (depth: number): Tally => (depth === 0 ? tally : { ...tally });
+    const tallyAt = (depth: number): Tally => (depth === 0 ? tally : noTally());
     for (let level = items; level.length > 0;) {
       if (signal?.aborted === true) return tally;
       const followed = new Set(level.filter((item) => this.isFollowed(item, rule)));
@@ -199,13 +204,23 @@ export class Selector {
     const held = sealed === undefined ? null : heldResult(sealed);
     const files = held?.files ?? (await this.options.filesOf?.(item, grants, record)) ?? null;
     if (files !== null) return files;
-    if (!this.hasWarned)
-      this.ledger.log.warn(
-        { error: `item ${item}` },
-        'a result is missing from the output directory, so the files that its command left are not followed (--rerun all makes them again)',
-      );
-    this.hasWarned = true;
+    await (this.unfollowed ??= this.selectAllLeft(item));
     return [];
+  }
+
+  /** Any item that a command left may descend from a missing result, so all of them are taken to. */
+  private async selectAllLeft(missing: string): Promise<void> {
+    this.ledger.log.warn(
+      { error: `item ${missing}` },
+      'a result is missing from the output directory, so all open files that commands have left are selected, whichever input they descend from',
+    );
+    const items = this.states.flatMap(({ setAside, items: table }) =>
+      [...setAside].flatMap((item) => {
+        const state = table.get(item);
+        return state === undefined || state.parent === null ? [] : [{ item, ...inputOf(state) }];
+      }),
+    );
+    await this.name(items, { retriesFailed: this.options.retriesFailed }, noTally());
   }
 
   private async name(items: readonly NewItem[], rule: RerunRule, tally: Tally): Promise<void> {
@@ -222,7 +237,6 @@ export class Selector {
     const asked = new Map<number, NewItem[]>();
     const twins: NewItem[] = [];
     for (const item of items) {
-      invariant(isNewItem(item), `an item can be written: ${JSON.stringify(item).slice(0, 256)}`);
       const { shard, items: table } = this.shardOf(item.item);
       const known = table.get(item.item);
       if (this.isTwin(item)) twins.push(item);

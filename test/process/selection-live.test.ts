@@ -32,17 +32,14 @@ for (const isVisible of [true, false])
     assert.equal(/set aside: [12] /.test(stderr), !isVisible, stderr);
   });
 
-test('of a watched file only the last content is current, and only its failure counts', async (t) => {
-  const project = new Project(t, { 'in/a': 'one', 'in/x.raw': 'raw' });
-  const options = ['--watch', '--watch-idle', '3', '--max-attempts', '1', '--exclude', '*.raw'];
-  const run = project.start(['run', '--input', 'in', ...options, ...COMMAND]);
-  await waitUntil(() => project.ran().length === 1, 'the first content');
-  project.write({ 'in/a': 'bad!' });
-  await waitUntil(() => project.ran().length === 2, 'the second content');
-  project.write({ 'in/a': 'one' });
-  const { status, stderr } = await run.ended;
-  assert.deepEqual([status, project.ran().length], [0, 2], stderr);
-  assert.deepEqual(await project.results('last,current'), ['bad! no', 'one yes']);
+test('a watched run selects the files and contents that it finds, not those of earlier runs', async (t) => {
+  const project = new Project(t, { 'in/a': 'one', 'in/x.raw': 'bad' });
+  const watch = '--input in --watch --watch-idle 2.5';
+  assert.equal((await project.run(watch)).status, 1);
+  project.write({ 'in/a': 'two' });
+  const { status, ran } = await project.run(`${watch} --exclude *.raw --retry-failed`);
+  assert.deepEqual([status, ran.length], [0, 1]);
+  assert.deepEqual(await project.results('last,current'), ['bad no', 'one no', 'two yes']);
 });
 
 /** A content leaves itself with one more x, up to four characters; with STOP it fails at that length. */
@@ -62,6 +59,10 @@ for (const results of ['files', 'table'])
     assert.deepEqual(outcomeOf(await project.run(narrowed, grow)), [0, 'axxx']);
     assert.equal((await project.results('item', '--current')).length, 4);
     assert.deepEqual(outcomeOf(await project.run(options, grow)), [1], 'the other failure is back');
+    rmSync(project.at('flockstep-out/results'), { recursive: true });
+    const blind = await project.run(`${options} --retry-failed`, grow);
+    assert.deepEqual(outcomeOf(blind), [0, 'bxxx'], 'deleted results lose no open item');
+    assert.match(blind.stderr, /a result is missing/);
   });
 
 test('an agent gets what programs have published and what its own inputs name', async (t) => {

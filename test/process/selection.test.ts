@@ -91,13 +91,13 @@ test('an edited script is reported, and --rerun changed runs its items again onc
 test('a command line without inputs continues the last selection', async (t) => {
   const project = new Project(t, { 'in/a': '1', 'in/b': 'bad', 'in/x.raw': '3' });
   const nothing = await project.run('');
-  assert.deepEqual(outcomeOf(nothing), [64]);
+  assert.deepEqual(outcomeOf(nothing), [2]);
   assert.match(nothing.stderr, /which inputs\?/);
   await project.stop('--input in --shards 1');
   await project.stop('--input in --exclude *.raw --rerun all');
   project.write({ 'in/later': '4' });
-  assert.equal((await project.run('--exclude b')).status, 64);
-  assert.equal((await project.run('--rerun all')).status, 64);
+  assert.equal((await project.run('--exclude b')).status, 2);
+  assert.equal((await project.run('--rerun all')).status, 2);
   const continued = await project.run('');
   assert.equal(continued.status, 1, continued.stderr);
   assert.deepEqual(await project.results(), ['a done yes', 'b failed yes']);
@@ -113,6 +113,6 @@ test('a run that ends while it lists its inputs says "at least", and cannot be c
   const status = await project.start(['status']).ended;
   assert.match(status.stdout, /at least \d+ left of at least \d+/);
   const refused = await project.run('');
-  assert.deepEqual(outcomeOf(refused), [64]);
+  assert.deepEqual(outcomeOf(refused), [2]);
   assert.match(refused.stderr, /before it had listed all its inputs/);
 });

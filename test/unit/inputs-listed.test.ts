@@ -139,19 +139,24 @@ test('I5 a listed file is opened where it is; who does not see it leaves it to o
   assert.ok('changed' in changed && changed.changed.name === 'in/x.gz');
 });
 
-test('I5 a listed directory is an item by its name, whatever programs write into it', async (t) => {
+test('I5 a listed directory is an item by its origin, whatever programs write into it', async (t) => {
   const { root, corpus } = ground(t);
   put(root, { 'cases/a/config': 'same', 'cases/b/config': 'same', list: 'cases/a/\ncases/b\n' });
   const master = corpus(join(root, 'list'));
   const found = taken(await scan(master));
   assert.deepEqual(
     found.map(({ name, id }) => [name, id]),
-    ['cases/a', 'cases/b'].map((name) => [name, directoryContent(name)]),
+    ['cases/a', 'cases/b'].map((name) => [name, directoryContent(`${basename(root)}/${name}`)]),
   );
   put(root, { 'cases/a/result': 'new', list: 'cases/a\ncases/b/\n' });
   assert.deepEqual(taken(await scan(corpus(join(root, 'list')))), found);
   const [first] = found;
-  const item = { id: first?.id ?? '', name: 'cases/a', adopted: false };
+  const item = {
+    id: first?.id ?? '',
+    name: 'cases/a',
+    origin: first?.origin ?? '',
+    adopted: false,
+  };
   assert.deepEqual(await master.open(item), { path: join(root, 'cases', 'a') });
   rmSync(join(root, 'cases', 'a'), { recursive: true });
   assert.ok('missing' in (await master.open(item)));

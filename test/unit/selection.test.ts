@@ -92,14 +92,13 @@ test('P-162: a new selection holds no item, and an item outside it cannot be cla
 
 test('a snapshot keeps the selection as it was when the picture was taken', () => {
   const state = afterFirstRun();
-  write(state, 2, [select(FAILED), { kind: 'supersede', item: DONE }]);
+  write(state, 2, [select(FAILED)]);
   const picture = pictured(state);
   assert.equal(difference(state, restored(picture)), null);
   write(state, 2, [select(DONE)]);
   const older = restored(picture);
   assert.equal(checkState(older), null);
   assert.deepEqual([older.items.get(DONE)?.selection, state.items.get(DONE)?.selection], [1, 2]);
-  assert.equal(older.items.get(DONE)?.superseded, true);
 });
 
 test('a cancelled item has failed, and its holder is refused', () => {
@@ -136,7 +135,10 @@ test('P-160: a round of an older format takes the programs of the next one with 
   assert.equal(continuesRound(old, request('a'), false), false, 'the programs are recorded');
   assert.equal(jobRoundOf([old, request('a')]).changes.size, 0);
   const { outdated, changes } = jobRoundOf([old, request('a'), request('b', 'changed')]);
-  assert.deepEqual([...outdated].toSorted((a, b) => a - b), [0, 1, 2]);
+  assert.deepEqual(
+    [...outdated].toSorted((a, b) => a - b),
+    [0, 1, 2],
+  );
   assert.deepEqual(changes.get(1)?.edited, ['./p']);
   assert.equal(continuesRound(request('b', 'changed'), request('b', 'changed'), false), true);
   assert.equal(continuesRound(request('b', 'changed'), request('b', 'changed'), true), false);

@@ -99,16 +99,12 @@ timeoutMs?: number
  */
 selection?: number
 /**
- * Its watched file has a newer content.
- */
-superseded?: true
-/**
  * It failed because it was cancelled.
  */
 cancelled?: true
 }
 
-const schema31 = {"$schema":"https://json-schema.org/draft/2020-12/schema","$id":"flockstep-snapshot-item-v5","title":"SnapshotItem","description":"A line of a snapshot: one item that is open or has failed, in full.","type":"object","additionalProperties":false,"required":["item","phase","name","bytes","parent","adopted","grants","attempts","owner","record","reason"],"properties":{"item":{"type":"string","pattern":"^[0-9a-f]{64}$","description":"Key of the item."},"phase":{"type":"string","enum":["pending","leased","committing","failed","withdrawn"]},"name":{"anyOf":[{"type":"null"},{"type":"string","pattern":"^[^\\u0000]{1,4096}$"}]},"bytes":{"type":"integer","minimum":0,"maximum":9007199254740991},"parent":{"anyOf":[{"type":"null"},{"type":"string","pattern":"^[0-9a-f]{64}$"}]},"adopted":{"type":"boolean"},"grants":{"type":"integer","minimum":0,"maximum":9007199254740991},"attempts":{"type":"integer","minimum":0,"maximum":9007199254740991},"owner":{"type":"string","pattern":"^([0-9a-f]{32})?$"},"record":{"type":"string","pattern":"^([0-9a-f]{64})?$"},"sealed":{"type":"string","pattern":"^\\{[^\\n\\u0000]+\\}$","description":"While committing: the sealed result itself, without its newline."},"reason":{"type":"string","pattern":"^[^\\u0000]{0,512}$"},"content":{"type":"string","pattern":"^[0-9a-f]{64}$","description":"SHA-256 of the content, where the key is another."},"stored":{"type":"boolean","description":"The content was copied to epochs/<epoch>/inputs."},"parameters":{"type":"array","maxItems":256,"description":"Values that the item was made of, instead of a file.","items":{"type":"object","additionalProperties":false,"required":["name","value"],"properties":{"name":{"type":"string","pattern":"^[^\\u0000]{1,256}$"},"value":{"type":"string","pattern":"^[^\\u0000]{0,4096}$"}}}},"round":{"type":"integer","minimum":1,"maximum":4294967295,"description":"Round of the job in which it is run: epochs/<epoch>/rounds/<round>.json."},"losses":{"type":"integer","minimum":1,"maximum":9007199254740991,"description":"How often it was lost with its master; from the second time on it runs alone."},"unseenBy":{"type":"array","maxItems":4096,"description":"Masters that did not find its input.","items":{"type":"string","pattern":"^[0-9a-f]{32}$"}},"origin":{"type":"string","pattern":"^[^\\u0000]{1,16384}$","description":"Which file the input is, however its path was spelled: the origin of an input root and the path below it."},"byName":{"type":"boolean","const":true,"description":"The job is of an older format: the name identifies the item, and the origin only locates its file."},"position":{"type":"integer","minimum":1,"maximum":9007199254740991,"description":"Position in the list of the run that named the item last."},"modifiedNs":{"type":"string","pattern":"^-?[0-9]{1,20}$","description":"Modification time of the file, in Unix nanoseconds. Absent when the file was too new for its time to be trusted."},"unhashed":{"type":"boolean","const":true,"description":"The content digest is made from the size and the modification time, not from the bytes."},"finding":{"description":"What the content did to the program that measures coverage.","type":"object","additionalProperties":false,"required":["kind"],"properties":{"kind":{"type":"string","enum":["crash","hang"]},"signal":{"type":"string","pattern":"^SIG[A-Z0-9+-]{1,16}$"}}},"rank":{"type":"integer","minimum":0,"maximum":255,"description":"Items of a lower rank should start first."},"needs":{"description":"Resources of this item, in place of those that the options give to every item.","type":"object","additionalProperties":false,"required":[],"properties":{"cpus":{"type":"number","exclusiveMinimum":0},"memoryBytes":{"type":"integer","minimum":1,"maximum":9007199254740991},"gpus":{"type":"integer","minimum":0,"maximum":65535},"timeoutMs":{"type":"integer","minimum":0,"maximum":9007199254740991}}},"selection":{"type":"integer","minimum":1,"maximum":2147483647,"description":"The last selection that named the item."},"superseded":{"type":"boolean","const":true,"description":"Its watched file has a newer content."},"cancelled":{"type":"boolean","const":true,"description":"It failed because it was cancelled."}}};
+const schema31 = {"$schema":"https://json-schema.org/draft/2020-12/schema","$id":"flockstep-snapshot-item-v5","title":"SnapshotItem","description":"A line of a snapshot: one item that is open or has failed, in full.","type":"object","additionalProperties":false,"required":["item","phase","name","bytes","parent","adopted","grants","attempts","owner","record","reason"],"properties":{"item":{"type":"string","pattern":"^[0-9a-f]{64}$","description":"Key of the item."},"phase":{"type":"string","enum":["pending","leased","committing","failed","withdrawn"]},"name":{"anyOf":[{"type":"null"},{"type":"string","pattern":"^[^\\u0000]{1,4096}$"}]},"bytes":{"type":"integer","minimum":0,"maximum":9007199254740991},"parent":{"anyOf":[{"type":"null"},{"type":"string","pattern":"^[0-9a-f]{64}$"}]},"adopted":{"type":"boolean"},"grants":{"type":"integer","minimum":0,"maximum":9007199254740991},"attempts":{"type":"integer","minimum":0,"maximum":9007199254740991},"owner":{"type":"string","pattern":"^([0-9a-f]{32})?$"},"record":{"type":"string","pattern":"^([0-9a-f]{64})?$"},"sealed":{"type":"string","pattern":"^\\{[^\\n\\u0000]+\\}$","description":"While committing: the sealed result itself, without its newline."},"reason":{"type":"string","pattern":"^[^\\u0000]{0,512}$"},"content":{"type":"string","pattern":"^[0-9a-f]{64}$","description":"SHA-256 of the content, where the key is another."},"stored":{"type":"boolean","description":"The content was copied to epochs/<epoch>/inputs."},"parameters":{"type":"array","maxItems":256,"description":"Values that the item was made of, instead of a file.","items":{"type":"object","additionalProperties":false,"required":["name","value"],"properties":{"name":{"type":"string","pattern":"^[^\\u0000]{1,256}$"},"value":{"type":"string","pattern":"^[^\\u0000]{0,4096}$"}}}},"round":{"type":"integer","minimum":1,"maximum":4294967295,"description":"Round of the job in which it is run: epochs/<epoch>/rounds/<round>.json."},"losses":{"type":"integer","minimum":1,"maximum":9007199254740991,"description":"How often it was lost with its master; from the second time on it runs alone."},"unseenBy":{"type":"array","maxItems":4096,"description":"Masters that did not find its input.","items":{"type":"string","pattern":"^[0-9a-f]{32}$"}},"origin":{"type":"string","pattern":"^[^\\u0000]{1,16384}$","description":"Which file the input is, however its path was spelled: the origin of an input root and the path below it."},"byName":{"type":"boolean","const":true,"description":"The job is of an older format: the name identifies the item, and the origin only locates its file."},"position":{"type":"integer","minimum":1,"maximum":9007199254740991,"description":"Position in the list of the run that named the item last."},"modifiedNs":{"type":"string","pattern":"^-?[0-9]{1,20}$","description":"Modification time of the file, in Unix nanoseconds. Absent when the file was too new for its time to be trusted."},"unhashed":{"type":"boolean","const":true,"description":"The content digest is made from the size and the modification time, not from the bytes."},"finding":{"description":"What the content did to the program that measures coverage.","type":"object","additionalProperties":false,"required":["kind"],"properties":{"kind":{"type":"string","enum":["crash","hang"]},"signal":{"type":"string","pattern":"^SIG[A-Z0-9+-]{1,16}$"}}},"rank":{"type":"integer","minimum":0,"maximum":255,"description":"Items of a lower rank should start first."},"needs":{"description":"Resources of this item, in place of those that the options give to every item.","type":"object","additionalProperties":false,"required":[],"properties":{"cpus":{"type":"number","exclusiveMinimum":0},"memoryBytes":{"type":"integer","minimum":1,"maximum":9007199254740991},"gpus":{"type":"integer","minimum":0,"maximum":65535},"timeoutMs":{"type":"integer","minimum":0,"maximum":9007199254740991}}},"selection":{"type":"integer","minimum":1,"maximum":2147483647,"description":"The last selection that named the item."},"cancelled":{"type":"boolean","const":true,"description":"It failed because it was cancelled."}}};
 const func0 = Object.prototype.hasOwnProperty;
 const pattern4 = new RegExp("^[0-9a-f]{64}$", "u");
 const pattern5 = new RegExp("^[^\\u0000]{1,4096}$", "u");
@@ -1106,39 +1102,21 @@ else {
 var valid0 = true;
 }
 if(valid0){
-if(data.superseded !== undefined && func0.call(data, "superseded")){
-let data37 = data.superseded;
+if(data.cancelled !== undefined && func0.call(data, "cancelled")){
+let data37 = data.cancelled;
 const _errs87 = errors;
 if(typeof data37 !== "boolean"){
-validate20.errors = [{instancePath:instancePath+"/superseded",schemaPath:"#/properties/superseded/type",keyword:"type",params:{type: "boolean"},message:"must be boolean"}];
+validate20.errors = [{instancePath:instancePath+"/cancelled",schemaPath:"#/properties/cancelled/type",keyword:"type",params:{type: "boolean"},message:"must be boolean"}];
 return false;
 }
 if(true !== data37){
-validate20.errors = [{instancePath:instancePath+"/superseded",schemaPath:"#/properties/superseded/const",keyword:"const",params:{allowedValue: true},message:"must be equal to constant"}];
+validate20.errors = [{instancePath:instancePath+"/cancelled",schemaPath:"#/properties/cancelled/const",keyword:"const",params:{allowedValue: true},message:"must be equal to constant"}];
 return false;
 }
 var valid0 = _errs87 === errors;
 }
 else {
 var valid0 = true;
-}
-if(valid0){
-if(data.cancelled !== undefined && func0.call(data, "cancelled")){
-let data38 = data.cancelled;
-const _errs89 = errors;
-if(typeof data38 !== "boolean"){
-validate20.errors = [{instancePath:instancePath+"/cancelled",schemaPath:"#/properties/cancelled/type",keyword:"type",params:{type: "boolean"},message:"must be boolean"}];
-return false;
-}
-if(true !== data38){
-validate20.errors = [{instancePath:instancePath+"/cancelled",schemaPath:"#/properties/cancelled/const",keyword:"const",params:{allowedValue: true},message:"must be equal to constant"}];
-return false;
-}
-var valid0 = _errs89 === errors;
-}
-else {
-var valid0 = true;
-}
 }
 }
 }

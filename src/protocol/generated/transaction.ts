@@ -6,7 +6,7 @@
  */
 export interface Transaction {
 /**
- * Version 1 lacks each optional key, and again, withdraw and miss; version 2 lacks lone and said; version 3 lacks sealed; version 4 lacks the parameters of results. Version 5 lacks selections, select, supersede, cancel, and origin with the keys that follow it.
+ * Version 1 lacks each optional key, and again, withdraw and miss; version 2 lacks lone and said; version 3 lacks sealed; version 4 lacks the parameters of results. Version 5 lacks selections, select, cancel, and origin with the keys that follow it.
  */
 schema: ("flockstep-transaction-v1" | "flockstep-transaction-v2" | "flockstep-transaction-v3" | "flockstep-transaction-v4" | "flockstep-transaction-v5" | "flockstep-transaction-v6")
 epoch: string
@@ -567,12 +567,6 @@ timeoutMs?: number
 }
 }
 } | {
-kind: "supersede"
-/**
- * Key of the item.
- */
-item: string
-} | {
 kind: "cancel"
 /**
  * Key of the item.
@@ -610,7 +604,7 @@ segment: string
 digest: string
 }
 
-const schema31 = {"$schema":"https://json-schema.org/draft/2020-12/schema","$id":"flockstep-transaction-v6","title":"Transaction","description":"One immutable step of a ledger shard. Create-once: epochs/<epoch>/ledger/<shard>/<segment>/<number>.json.","type":"object","additionalProperties":false,"required":["schema","epoch","shard","number","previous","view","incarnation","nonce","operations","digest"],"properties":{"schema":{"type":"string","enum":["flockstep-transaction-v1","flockstep-transaction-v2","flockstep-transaction-v3","flockstep-transaction-v4","flockstep-transaction-v5","flockstep-transaction-v6"],"description":"Version 1 lacks each optional key, and again, withdraw and miss; version 2 lacks lone and said; version 3 lacks sealed; version 4 lacks the parameters of results. Version 5 lacks selections, select, supersede, cancel, and origin with the keys that follow it."},"epoch":{"type":"string","pattern":"^[0-9a-f]{64}$"},"shard":{"type":"integer","minimum":0,"maximum":63},"number":{"type":"integer","minimum":1,"maximum":9007199254740991},"previous":{"type":"string","pattern":"^([0-9a-f]{64})?$","description":"Digest of the transaction before it, or empty."},"view":{"type":"integer","minimum":1,"maximum":9007199254740991},"incarnation":{"type":"string","pattern":"^[0-9a-f]{32}$"},"nonce":{"type":"string","pattern":"^[0-9a-f]{32}$","description":"Makes the bytes unique to their writer."},"operations":{"type":"array","minItems":1,"maxItems":4096,"items":{"type":"object","discriminator":{"propertyName":"kind"},"oneOf":[{"description":"pending -> leased; the owner is the incarnation of the transaction.","type":"object","additionalProperties":false,"required":["kind","item","token"],"properties":{"kind":{"const":"claim","type":"string"},"item":{"type":"string","pattern":"^[0-9a-f]{64}$","description":"Key of the item."},"token":{"type":"integer","minimum":1,"maximum":9007199254740991,"description":"Number of grants of this item so far: it only grows."},"round":{"type":"integer","minimum":1,"maximum":4294967295,"description":"Round of the job in which it is run: epochs/<epoch>/rounds/<round>.json."}}},{"description":"leased -> done without a visible output.","type":"object","additionalProperties":false,"required":["kind","item","token","result"],"properties":{"kind":{"const":"complete","type":"string"},"item":{"type":"string","pattern":"^[0-9a-f]{64}$","description":"Key of the item."},"token":{"type":"integer","minimum":1,"maximum":9007199254740991,"description":"Number of grants of this item so far: it only grows."},"result":{"description":"How the attempt ended.","type":"object","additionalProperties":false,"required":["exitStatus","signal","durationMs","stdout","stderr"],"properties":{"exitStatus":{"anyOf":[{"type":"null"},{"type":"integer","minimum":0,"maximum":255}]},"signal":{"anyOf":[{"type":"null"},{"type":"string","pattern":"^SIG[A-Z0-9+-]{1,16}$"}]},"durationMs":{"type":"integer","minimum":0,"maximum":9007199254740991},"stdout":{"type":"object","additionalProperties":false,"required":["bytes","sha256"],"properties":{"bytes":{"type":"integer","minimum":0,"maximum":9007199254740991},"sha256":{"type":"string","pattern":"^[0-9a-f]{64}$"}}},"stderr":{"type":"object","additionalProperties":false,"required":["bytes","sha256"],"properties":{"bytes":{"type":"integer","minimum":0,"maximum":9007199254740991},"sha256":{"type":"string","pattern":"^[0-9a-f]{64}$"}}},"timedOut":{"type":"boolean"},"finding":{"type":"string","enum":["crash"],"description":"What the command found out about its input by the way it ended."},"startedAt":{"type":"integer","minimum":0,"maximum":9007199254740991,"description":"Unix milliseconds, by the clock of its host."},"host":{"type":"string","pattern":"^[^\\u0000]{1,128}$"},"worker":{"type":"integer","minimum":1,"maximum":65535},"attempts":{"type":"integer","minimum":1,"maximum":9007199254740991,"description":"Attempts at the item, this one included."},"name":{"type":"string","pattern":"^[^\\u0000]{1,4096}$","description":"Of the item."},"content":{"type":"string","pattern":"^[0-9a-f]{64}$","description":"SHA-256 of the content, where the key is another."},"parameters":{"type":"array","maxItems":256,"description":"Values that the item was made of, instead of a file.","items":{"type":"object","additionalProperties":false,"required":["name","value"],"properties":{"name":{"type":"string","pattern":"^[^\\u0000]{1,256}$"},"value":{"type":"string","pattern":"^[^\\u0000]{0,4096}$"}}}},"origin":{"type":"string","pattern":"^[^\\u0000]{1,16384}$","description":"Which file the input is, however its path was spelled: the origin of an input root and the path below it."},"leftoversKilled":{"type":"boolean","const":true,"description":"Processes that the command left behind still held its output and were killed."},"usage":{"description":"Measured use of resources; a key is absent where it cannot be measured.","type":"object","additionalProperties":false,"required":[],"properties":{"cpuMs":{"type":"integer","minimum":0,"maximum":9007199254740991},"peakMemoryBytes":{"type":"integer","minimum":0,"maximum":9007199254740991}}}}}}},{"description":"leased -> committing; irreversible. A result that stands in the stage has how the attempt ended beside it.","type":"object","additionalProperties":false,"required":["kind","item","token","record"],"properties":{"kind":{"const":"commit","type":"string"},"item":{"type":"string","pattern":"^[0-9a-f]{64}$","description":"Key of the item."},"token":{"type":"integer","minimum":1,"maximum":9007199254740991,"description":"Number of grants of this item so far: it only grows."},"record":{"type":"string","pattern":"^[0-9a-f]{64}$","description":"SHA-256 of the sealed result."},"sealed":{"type":"string","pattern":"^\\{[^\\n\\u0000]+\\}$","description":"The sealed result itself, without its newline. Left out: it stands in the stage of the attempt."},"result":{"description":"How the attempt ended.","type":"object","additionalProperties":false,"required":["exitStatus","signal","durationMs","stdout","stderr"],"properties":{"exitStatus":{"anyOf":[{"type":"null"},{"type":"integer","minimum":0,"maximum":255}]},"signal":{"anyOf":[{"type":"null"},{"type":"string","pattern":"^SIG[A-Z0-9+-]{1,16}$"}]},"durationMs":{"type":"integer","minimum":0,"maximum":9007199254740991},"stdout":{"type":"object","additionalProperties":false,"required":["bytes","sha256"],"properties":{"bytes":{"type":"integer","minimum":0,"maximum":9007199254740991},"sha256":{"type":"string","pattern":"^[0-9a-f]{64}$"}}},"stderr":{"type":"object","additionalProperties":false,"required":["bytes","sha256"],"properties":{"bytes":{"type":"integer","minimum":0,"maximum":9007199254740991},"sha256":{"type":"string","pattern":"^[0-9a-f]{64}$"}}},"timedOut":{"type":"boolean"},"finding":{"type":"string","enum":["crash"],"description":"What the command found out about its input by the way it ended."},"startedAt":{"type":"integer","minimum":0,"maximum":9007199254740991,"description":"Unix milliseconds, by the clock of its host."},"host":{"type":"string","pattern":"^[^\\u0000]{1,128}$"},"worker":{"type":"integer","minimum":1,"maximum":65535},"attempts":{"type":"integer","minimum":1,"maximum":9007199254740991,"description":"Attempts at the item, this one included."},"name":{"type":"string","pattern":"^[^\\u0000]{1,4096}$","description":"Of the item."},"content":{"type":"string","pattern":"^[0-9a-f]{64}$","description":"SHA-256 of the content, where the key is another."},"parameters":{"type":"array","maxItems":256,"description":"Values that the item was made of, instead of a file.","items":{"type":"object","additionalProperties":false,"required":["name","value"],"properties":{"name":{"type":"string","pattern":"^[^\\u0000]{1,256}$"},"value":{"type":"string","pattern":"^[^\\u0000]{0,4096}$"}}}},"origin":{"type":"string","pattern":"^[^\\u0000]{1,16384}$","description":"Which file the input is, however its path was spelled: the origin of an input root and the path below it."},"leftoversKilled":{"type":"boolean","const":true,"description":"Processes that the command left behind still held its output and were killed."},"usage":{"description":"Measured use of resources; a key is absent where it cannot be measured.","type":"object","additionalProperties":false,"required":[],"properties":{"cpuMs":{"type":"integer","minimum":0,"maximum":9007199254740991},"peakMemoryBytes":{"type":"integer","minimum":0,"maximum":9007199254740991}}}}}}},{"description":"committing -> done: the result is visible.","type":"object","additionalProperties":false,"required":["kind","item","token"],"properties":{"kind":{"const":"finish","type":"string"},"item":{"type":"string","pattern":"^[0-9a-f]{64}$","description":"Key of the item."},"token":{"type":"integer","minimum":1,"maximum":9007199254740991,"description":"Number of grants of this item so far: it only grows."}}},{"description":"Makes an item known; nothing happens when it is known already.","type":"object","additionalProperties":false,"required":["kind","item","name","bytes","parent","adopted"],"properties":{"kind":{"const":"add","type":"string"},"item":{"type":"string","pattern":"^[0-9a-f]{64}$","description":"Key of the item."},"name":{"anyOf":[{"type":"null"},{"type":"string","pattern":"^[^\\u0000]{1,4096}$","description":"Path of the input, as it was found."}]},"bytes":{"type":"integer","minimum":0,"maximum":9007199254740991},"parent":{"anyOf":[{"type":"null"},{"type":"string","pattern":"^[0-9a-f]{64}$"}]},"adopted":{"type":"boolean","description":"The content stands in our own store."},"content":{"type":"string","pattern":"^[0-9a-f]{64}$","description":"SHA-256 of the content, where the key is another."},"stored":{"type":"boolean","description":"The content was copied to epochs/<epoch>/inputs."},"parameters":{"type":"array","maxItems":256,"description":"Values that the item was made of, instead of a file.","items":{"type":"object","additionalProperties":false,"required":["name","value"],"properties":{"name":{"type":"string","pattern":"^[^\\u0000]{1,256}$"},"value":{"type":"string","pattern":"^[^\\u0000]{0,4096}$"}}}},"origin":{"type":"string","pattern":"^[^\\u0000]{1,16384}$","description":"Which file the input is, however its path was spelled: the origin of an input root and the path below it."},"byName":{"type":"boolean","const":true,"description":"The job is of an older format: the name identifies the item, and the origin only locates its file."},"position":{"type":"integer","minimum":1,"maximum":9007199254740991,"description":"Position in the list of the run that named the item last."},"modifiedNs":{"type":"string","pattern":"^-?[0-9]{1,20}$","description":"Modification time of the file, in Unix nanoseconds. Absent when the file was too new for its time to be trusted."},"unhashed":{"type":"boolean","const":true,"description":"The content digest is made from the size and the modification time, not from the bytes."},"finding":{"description":"What the content did to the program that measures coverage.","type":"object","additionalProperties":false,"required":["kind"],"properties":{"kind":{"type":"string","enum":["crash","hang"]},"signal":{"type":"string","pattern":"^SIG[A-Z0-9+-]{1,16}$"}}},"rank":{"type":"integer","minimum":0,"maximum":255,"description":"Items of a lower rank should start first."},"needs":{"description":"Resources of this item, in place of those that the options give to every item.","type":"object","additionalProperties":false,"required":[],"properties":{"cpus":{"type":"number","exclusiveMinimum":0},"memoryBytes":{"type":"integer","minimum":1,"maximum":9007199254740991},"gpus":{"type":"integer","minimum":0,"maximum":65535},"timeoutMs":{"type":"integer","minimum":0,"maximum":9007199254740991}}},"features":{"type":"array","maxItems":16777216,"description":"Coverage features of the item. They enter the features of its shard together with it.","items":{"type":"integer","minimum":0,"maximum":9007199254740991}}}},{"description":"done, failed or withdrawn -> pending: the item is run again, with all its attempts.","type":"object","additionalProperties":false,"required":["kind","item","token","name","bytes","parent","adopted"],"properties":{"kind":{"const":"again","type":"string"},"item":{"type":"string","pattern":"^[0-9a-f]{64}$","description":"Key of the item."},"name":{"anyOf":[{"type":"null"},{"type":"string","pattern":"^[^\\u0000]{1,4096}$","description":"Path of the input, as it was found."}]},"bytes":{"type":"integer","minimum":0,"maximum":9007199254740991},"parent":{"anyOf":[{"type":"null"},{"type":"string","pattern":"^[0-9a-f]{64}$"}]},"adopted":{"type":"boolean","description":"The content stands in our own store."},"content":{"type":"string","pattern":"^[0-9a-f]{64}$","description":"SHA-256 of the content, where the key is another."},"stored":{"type":"boolean","description":"The content was copied to epochs/<epoch>/inputs."},"parameters":{"type":"array","maxItems":256,"description":"Values that the item was made of, instead of a file.","items":{"type":"object","additionalProperties":false,"required":["name","value"],"properties":{"name":{"type":"string","pattern":"^[^\\u0000]{1,256}$"},"value":{"type":"string","pattern":"^[^\\u0000]{0,4096}$"}}}},"token":{"type":"integer","minimum":0,"maximum":9007199254740991,"description":"Number of grants of this item so far: it only grows."},"origin":{"type":"string","pattern":"^[^\\u0000]{1,16384}$","description":"Which file the input is, however its path was spelled: the origin of an input root and the path below it."},"byName":{"type":"boolean","const":true,"description":"The job is of an older format: the name identifies the item, and the origin only locates its file."},"position":{"type":"integer","minimum":1,"maximum":9007199254740991,"description":"Position in the list of the run that named the item last."},"modifiedNs":{"type":"string","pattern":"^-?[0-9]{1,20}$","description":"Modification time of the file, in Unix nanoseconds. Absent when the file was too new for its time to be trusted."},"unhashed":{"type":"boolean","const":true,"description":"The content digest is made from the size and the modification time, not from the bytes."},"finding":{"description":"What the content did to the program that measures coverage.","type":"object","additionalProperties":false,"required":["kind"],"properties":{"kind":{"type":"string","enum":["crash","hang"]},"signal":{"type":"string","pattern":"^SIG[A-Z0-9+-]{1,16}$"}}},"rank":{"type":"integer","minimum":0,"maximum":255,"description":"Items of a lower rank should start first."},"needs":{"description":"Resources of this item, in place of those that the options give to every item.","type":"object","additionalProperties":false,"required":[],"properties":{"cpus":{"type":"number","exclusiveMinimum":0},"memoryBytes":{"type":"integer","minimum":1,"maximum":9007199254740991},"gpus":{"type":"integer","minimum":0,"maximum":65535},"timeoutMs":{"type":"integer","minimum":0,"maximum":9007199254740991}}}}},{"description":"leased or failed -> withdrawn: its input has another content now.","type":"object","additionalProperties":false,"required":["kind","item","token"],"properties":{"kind":{"const":"withdraw","type":"string"},"item":{"type":"string","pattern":"^[0-9a-f]{64}$","description":"Key of the item."},"token":{"type":"integer","minimum":0,"maximum":9007199254740991,"description":"Number of grants of this item so far: it only grows."}}},{"description":"leased -> pending, for a member that sees the input; failed when no member does.","type":"object","additionalProperties":false,"required":["kind","item","token","reason"],"properties":{"kind":{"const":"miss","type":"string"},"item":{"type":"string","pattern":"^[0-9a-f]{64}$","description":"Key of the item."},"token":{"type":"integer","minimum":1,"maximum":9007199254740991,"description":"Number of grants of this item so far: it only grows."},"reason":{"type":"string","pattern":"^[^\\u0000]{0,512}$","description":"For people."},"setAside":{"type":"boolean","const":true,"description":"The input belongs to a directory that this master does not name: when no member sees it, the item leaves the selection and does not fail."}}},{"description":"leased -> pending, or failed when final.","type":"object","additionalProperties":false,"required":["kind","item","token","reason","limit","final"],"properties":{"kind":{"const":"fail","type":"string"},"item":{"type":"string","pattern":"^[0-9a-f]{64}$","description":"Key of the item."},"token":{"type":"integer","minimum":1,"maximum":9007199254740991,"description":"Number of grants of this item so far: it only grows."},"reason":{"type":"string","pattern":"^[^\\u0000]{0,512}$","description":"For people."},"limit":{"type":"integer","minimum":1,"maximum":9007199254740991,"description":"Attempts allowed by the writer."},"final":{"type":"boolean","description":"Exactly when attempts have reached the limit."},"said":{"type":"string","pattern":"^[^\\u0000]{1,200}$","description":"Last line that the command wrote on standard error."},"result":{"description":"How the attempt ended.","type":"object","additionalProperties":false,"required":["exitStatus","signal","durationMs","stdout","stderr"],"properties":{"exitStatus":{"anyOf":[{"type":"null"},{"type":"integer","minimum":0,"maximum":255}]},"signal":{"anyOf":[{"type":"null"},{"type":"string","pattern":"^SIG[A-Z0-9+-]{1,16}$"}]},"durationMs":{"type":"integer","minimum":0,"maximum":9007199254740991},"stdout":{"type":"object","additionalProperties":false,"required":["bytes","sha256"],"properties":{"bytes":{"type":"integer","minimum":0,"maximum":9007199254740991},"sha256":{"type":"string","pattern":"^[0-9a-f]{64}$"}}},"stderr":{"type":"object","additionalProperties":false,"required":["bytes","sha256"],"properties":{"bytes":{"type":"integer","minimum":0,"maximum":9007199254740991},"sha256":{"type":"string","pattern":"^[0-9a-f]{64}$"}}},"timedOut":{"type":"boolean"},"finding":{"type":"string","enum":["crash"],"description":"What the command found out about its input by the way it ended."},"startedAt":{"type":"integer","minimum":0,"maximum":9007199254740991,"description":"Unix milliseconds, by the clock of its host."},"host":{"type":"string","pattern":"^[^\\u0000]{1,128}$"},"worker":{"type":"integer","minimum":1,"maximum":65535},"attempts":{"type":"integer","minimum":1,"maximum":9007199254740991,"description":"Attempts at the item, this one included."},"name":{"type":"string","pattern":"^[^\\u0000]{1,4096}$","description":"Of the item."},"content":{"type":"string","pattern":"^[0-9a-f]{64}$","description":"SHA-256 of the content, where the key is another."},"parameters":{"type":"array","maxItems":256,"description":"Values that the item was made of, instead of a file.","items":{"type":"object","additionalProperties":false,"required":["name","value"],"properties":{"name":{"type":"string","pattern":"^[^\\u0000]{1,256}$"},"value":{"type":"string","pattern":"^[^\\u0000]{0,4096}$"}}}},"origin":{"type":"string","pattern":"^[^\\u0000]{1,16384}$","description":"Which file the input is, however its path was spelled: the origin of an input root and the path below it."},"leftoversKilled":{"type":"boolean","const":true,"description":"Processes that the command left behind still held its output and were killed."},"usage":{"description":"Measured use of resources; a key is absent where it cannot be measured.","type":"object","additionalProperties":false,"required":[],"properties":{"cpuMs":{"type":"integer","minimum":0,"maximum":9007199254740991},"peakMemoryBytes":{"type":"integer","minimum":0,"maximum":9007199254740991}}}}}}},{"description":"leased -> pending; the grant does not count as an attempt.","type":"object","additionalProperties":false,"required":["kind","item","token"],"properties":{"kind":{"const":"release","type":"string"},"item":{"type":"string","pattern":"^[0-9a-f]{64}$","description":"Key of the item."},"token":{"type":"integer","minimum":1,"maximum":9007199254740991,"description":"Number of grants of this item so far: it only grows."}}},{"description":"leased -> pending, taken back by whoever may write to the directory; the grant does not count as an attempt. Alone in its transaction, its writer need be no member.","type":"object","additionalProperties":false,"required":["kind","item","token"],"properties":{"kind":{"const":"revoke","type":"string"},"item":{"type":"string","pattern":"^[0-9a-f]{64}$","description":"Key of the item."},"token":{"type":"integer","minimum":1,"maximum":9007199254740991,"description":"Number of grants of this item so far: it only grows."}}},{"description":"Takes a known item into the selection of the shard. Its phase stays.","type":"object","additionalProperties":false,"required":["kind","item"],"properties":{"kind":{"const":"select","type":"string"},"item":{"type":"string","pattern":"^[0-9a-f]{64}$","description":"Key of the item."},"input":{"description":"Replaces what is known of the input.","type":"object","additionalProperties":false,"required":["name","bytes","parent","adopted"],"properties":{"name":{"anyOf":[{"type":"null"},{"type":"string","pattern":"^[^\\u0000]{1,4096}$","description":"Path of the input, as it was found."}]},"bytes":{"type":"integer","minimum":0,"maximum":9007199254740991},"parent":{"anyOf":[{"type":"null"},{"type":"string","pattern":"^[0-9a-f]{64}$"}]},"adopted":{"type":"boolean","description":"The content stands in our own store."},"content":{"type":"string","pattern":"^[0-9a-f]{64}$","description":"SHA-256 of the content, where the key is another."},"stored":{"type":"boolean","description":"The content was copied to epochs/<epoch>/inputs."},"parameters":{"type":"array","maxItems":256,"description":"Values that the item was made of, instead of a file.","items":{"type":"object","additionalProperties":false,"required":["name","value"],"properties":{"name":{"type":"string","pattern":"^[^\\u0000]{1,256}$"},"value":{"type":"string","pattern":"^[^\\u0000]{0,4096}$"}}}},"origin":{"type":"string","pattern":"^[^\\u0000]{1,16384}$","description":"Which file the input is, however its path was spelled: the origin of an input root and the path below it."},"byName":{"type":"boolean","const":true,"description":"The job is of an older format: the name identifies the item, and the origin only locates its file."},"position":{"type":"integer","minimum":1,"maximum":9007199254740991,"description":"Position in the list of the run that named the item last."},"modifiedNs":{"type":"string","pattern":"^-?[0-9]{1,20}$","description":"Modification time of the file, in Unix nanoseconds. Absent when the file was too new for its time to be trusted."},"unhashed":{"type":"boolean","const":true,"description":"The content digest is made from the size and the modification time, not from the bytes."},"finding":{"description":"What the content did to the program that measures coverage.","type":"object","additionalProperties":false,"required":["kind"],"properties":{"kind":{"type":"string","enum":["crash","hang"]},"signal":{"type":"string","pattern":"^SIG[A-Z0-9+-]{1,16}$"}}},"rank":{"type":"integer","minimum":0,"maximum":255,"description":"Items of a lower rank should start first."},"needs":{"description":"Resources of this item, in place of those that the options give to every item.","type":"object","additionalProperties":false,"required":[],"properties":{"cpus":{"type":"number","exclusiveMinimum":0},"memoryBytes":{"type":"integer","minimum":1,"maximum":9007199254740991},"gpus":{"type":"integer","minimum":0,"maximum":65535},"timeoutMs":{"type":"integer","minimum":0,"maximum":9007199254740991}}}}}}},{"description":"A watched file has a newer content than this item. A failure of the item no longer counts.","type":"object","additionalProperties":false,"required":["kind","item"],"properties":{"kind":{"const":"supersede","type":"string"},"item":{"type":"string","pattern":"^[0-9a-f]{64}$","description":"Key of the item."}}},{"description":"pending or leased -> failed, on request. It uses a token, so that the holder of a lease is refused.","type":"object","additionalProperties":false,"required":["kind","item","token","reason"],"properties":{"kind":{"const":"cancel","type":"string"},"item":{"type":"string","pattern":"^[0-9a-f]{64}$","description":"Key of the item."},"token":{"type":"integer","minimum":0,"maximum":9007199254740991,"description":"Number of grants of this item so far: it only grows."},"reason":{"type":"string","pattern":"^[^\\u0000]{0,512}$","description":"For people."}}},{"description":"First operation of the first transaction of a newer view: expires every lease of a non-member.","type":"object","additionalProperties":false,"required":["kind","members"],"properties":{"kind":{"const":"view","type":"string"},"members":{"type":"array","maxItems":4096,"items":{"type":"string","pattern":"^[0-9a-f]{32}$"}},"lone":{"type":"boolean","const":true,"description":"An item that was lost twice with its master runs alone; a loss is an attempt only while it ran alone. Left out: each loss is one."},"selection":{"type":"integer","minimum":1,"maximum":2147483647,"description":"A higher number than that of the shard begins a new selection, which holds no item yet."}}},{"description":"Last operation: the transactions that follow stand in this directory.","type":"object","additionalProperties":false,"required":["kind","segment"],"properties":{"kind":{"const":"roll","type":"string"},"segment":{"type":"string","pattern":"^[1-9][0-9]{0,15}-[0-9a-f]{32}$","description":"Number of its first transaction, and 16 random bytes: no name is used twice."}}}]}},"digest":{"type":"string","pattern":"^[0-9a-f]{64}$"}}};
+const schema31 = {"$schema":"https://json-schema.org/draft/2020-12/schema","$id":"flockstep-transaction-v6","title":"Transaction","description":"One immutable step of a ledger shard. Create-once: epochs/<epoch>/ledger/<shard>/<segment>/<number>.json.","type":"object","additionalProperties":false,"required":["schema","epoch","shard","number","previous","view","incarnation","nonce","operations","digest"],"properties":{"schema":{"type":"string","enum":["flockstep-transaction-v1","flockstep-transaction-v2","flockstep-transaction-v3","flockstep-transaction-v4","flockstep-transaction-v5","flockstep-transaction-v6"],"description":"Version 1 lacks each optional key, and again, withdraw and miss; version 2 lacks lone and said; version 3 lacks sealed; version 4 lacks the parameters of results. Version 5 lacks selections, select, cancel, and origin with the keys that follow it."},"epoch":{"type":"string","pattern":"^[0-9a-f]{64}$"},"shard":{"type":"integer","minimum":0,"maximum":63},"number":{"type":"integer","minimum":1,"maximum":9007199254740991},"previous":{"type":"string","pattern":"^([0-9a-f]{64})?$","description":"Digest of the transaction before it, or empty."},"view":{"type":"integer","minimum":1,"maximum":9007199254740991},"incarnation":{"type":"string","pattern":"^[0-9a-f]{32}$"},"nonce":{"type":"string","pattern":"^[0-9a-f]{32}$","description":"Makes the bytes unique to their writer."},"operations":{"type":"array","minItems":1,"maxItems":4096,"items":{"type":"object","discriminator":{"propertyName":"kind"},"oneOf":[{"description":"pending -> leased; the owner is the incarnation of the transaction.","type":"object","additionalProperties":false,"required":["kind","item","token"],"properties":{"kind":{"const":"claim","type":"string"},"item":{"type":"string","pattern":"^[0-9a-f]{64}$","description":"Key of the item."},"token":{"type":"integer","minimum":1,"maximum":9007199254740991,"description":"Number of grants of this item so far: it only grows."},"round":{"type":"integer","minimum":1,"maximum":4294967295,"description":"Round of the job in which it is run: epochs/<epoch>/rounds/<round>.json."}}},{"description":"leased -> done without a visible output.","type":"object","additionalProperties":false,"required":["kind","item","token","result"],"properties":{"kind":{"const":"complete","type":"string"},"item":{"type":"string","pattern":"^[0-9a-f]{64}$","description":"Key of the item."},"token":{"type":"integer","minimum":1,"maximum":9007199254740991,"description":"Number of grants of this item so far: it only grows."},"result":{"description":"How the attempt ended.","type":"object","additionalProperties":false,"required":["exitStatus","signal","durationMs","stdout","stderr"],"properties":{"exitStatus":{"anyOf":[{"type":"null"},{"type":"integer","minimum":0,"maximum":255}]},"signal":{"anyOf":[{"type":"null"},{"type":"string","pattern":"^SIG[A-Z0-9+-]{1,16}$"}]},"durationMs":{"type":"integer","minimum":0,"maximum":9007199254740991},"stdout":{"type":"object","additionalProperties":false,"required":["bytes","sha256"],"properties":{"bytes":{"type":"integer","minimum":0,"maximum":9007199254740991},"sha256":{"type":"string","pattern":"^[0-9a-f]{64}$"}}},"stderr":{"type":"object","additionalProperties":false,"required":["bytes","sha256"],"properties":{"bytes":{"type":"integer","minimum":0,"maximum":9007199254740991},"sha256":{"type":"string","pattern":"^[0-9a-f]{64}$"}}},"timedOut":{"type":"boolean"},"finding":{"type":"string","enum":["crash"],"description":"What the command found out about its input by the way it ended."},"startedAt":{"type":"integer","minimum":0,"maximum":9007199254740991,"description":"Unix milliseconds, by the clock of its host."},"host":{"type":"string","pattern":"^[^\\u0000]{1,128}$"},"worker":{"type":"integer","minimum":1,"maximum":65535},"attempts":{"type":"integer","minimum":1,"maximum":9007199254740991,"description":"Attempts at the item, this one included."},"name":{"type":"string","pattern":"^[^\\u0000]{1,4096}$","description":"Of the item."},"content":{"type":"string","pattern":"^[0-9a-f]{64}$","description":"SHA-256 of the content, where the key is another."},"parameters":{"type":"array","maxItems":256,"description":"Values that the item was made of, instead of a file.","items":{"type":"object","additionalProperties":false,"required":["name","value"],"properties":{"name":{"type":"string","pattern":"^[^\\u0000]{1,256}$"},"value":{"type":"string","pattern":"^[^\\u0000]{0,4096}$"}}}},"origin":{"type":"string","pattern":"^[^\\u0000]{1,16384}$","description":"Which file the input is, however its path was spelled: the origin of an input root and the path below it."},"leftoversKilled":{"type":"boolean","const":true,"description":"Processes that the command left behind still held its output and were killed."},"usage":{"description":"Measured use of resources; a key is absent where it cannot be measured.","type":"object","additionalProperties":false,"required":[],"properties":{"cpuMs":{"type":"integer","minimum":0,"maximum":9007199254740991},"peakMemoryBytes":{"type":"integer","minimum":0,"maximum":9007199254740991}}}}}}},{"description":"leased -> committing; irreversible. A result that stands in the stage has how the attempt ended beside it.","type":"object","additionalProperties":false,"required":["kind","item","token","record"],"properties":{"kind":{"const":"commit","type":"string"},"item":{"type":"string","pattern":"^[0-9a-f]{64}$","description":"Key of the item."},"token":{"type":"integer","minimum":1,"maximum":9007199254740991,"description":"Number of grants of this item so far: it only grows."},"record":{"type":"string","pattern":"^[0-9a-f]{64}$","description":"SHA-256 of the sealed result."},"sealed":{"type":"string","pattern":"^\\{[^\\n\\u0000]+\\}$","description":"The sealed result itself, without its newline. Left out: it stands in the stage of the attempt."},"result":{"description":"How the attempt ended.","type":"object","additionalProperties":false,"required":["exitStatus","signal","durationMs","stdout","stderr"],"properties":{"exitStatus":{"anyOf":[{"type":"null"},{"type":"integer","minimum":0,"maximum":255}]},"signal":{"anyOf":[{"type":"null"},{"type":"string","pattern":"^SIG[A-Z0-9+-]{1,16}$"}]},"durationMs":{"type":"integer","minimum":0,"maximum":9007199254740991},"stdout":{"type":"object","additionalProperties":false,"required":["bytes","sha256"],"properties":{"bytes":{"type":"integer","minimum":0,"maximum":9007199254740991},"sha256":{"type":"string","pattern":"^[0-9a-f]{64}$"}}},"stderr":{"type":"object","additionalProperties":false,"required":["bytes","sha256"],"properties":{"bytes":{"type":"integer","minimum":0,"maximum":9007199254740991},"sha256":{"type":"string","pattern":"^[0-9a-f]{64}$"}}},"timedOut":{"type":"boolean"},"finding":{"type":"string","enum":["crash"],"description":"What the command found out about its input by the way it ended."},"startedAt":{"type":"integer","minimum":0,"maximum":9007199254740991,"description":"Unix milliseconds, by the clock of its host."},"host":{"type":"string","pattern":"^[^\\u0000]{1,128}$"},"worker":{"type":"integer","minimum":1,"maximum":65535},"attempts":{"type":"integer","minimum":1,"maximum":9007199254740991,"description":"Attempts at the item, this one included."},"name":{"type":"string","pattern":"^[^\\u0000]{1,4096}$","description":"Of the item."},"content":{"type":"string","pattern":"^[0-9a-f]{64}$","description":"SHA-256 of the content, where the key is another."},"parameters":{"type":"array","maxItems":256,"description":"Values that the item was made of, instead of a file.","items":{"type":"object","additionalProperties":false,"required":["name","value"],"properties":{"name":{"type":"string","pattern":"^[^\\u0000]{1,256}$"},"value":{"type":"string","pattern":"^[^\\u0000]{0,4096}$"}}}},"origin":{"type":"string","pattern":"^[^\\u0000]{1,16384}$","description":"Which file the input is, however its path was spelled: the origin of an input root and the path below it."},"leftoversKilled":{"type":"boolean","const":true,"description":"Processes that the command left behind still held its output and were killed."},"usage":{"description":"Measured use of resources; a key is absent where it cannot be measured.","type":"object","additionalProperties":false,"required":[],"properties":{"cpuMs":{"type":"integer","minimum":0,"maximum":9007199254740991},"peakMemoryBytes":{"type":"integer","minimum":0,"maximum":9007199254740991}}}}}}},{"description":"committing -> done: the result is visible.","type":"object","additionalProperties":false,"required":["kind","item","token"],"properties":{"kind":{"const":"finish","type":"string"},"item":{"type":"string","pattern":"^[0-9a-f]{64}$","description":"Key of the item."},"token":{"type":"integer","minimum":1,"maximum":9007199254740991,"description":"Number of grants of this item so far: it only grows."}}},{"description":"Makes an item known; nothing happens when it is known already.","type":"object","additionalProperties":false,"required":["kind","item","name","bytes","parent","adopted"],"properties":{"kind":{"const":"add","type":"string"},"item":{"type":"string","pattern":"^[0-9a-f]{64}$","description":"Key of the item."},"name":{"anyOf":[{"type":"null"},{"type":"string","pattern":"^[^\\u0000]{1,4096}$","description":"Path of the input, as it was found."}]},"bytes":{"type":"integer","minimum":0,"maximum":9007199254740991},"parent":{"anyOf":[{"type":"null"},{"type":"string","pattern":"^[0-9a-f]{64}$"}]},"adopted":{"type":"boolean","description":"The content stands in our own store."},"content":{"type":"string","pattern":"^[0-9a-f]{64}$","description":"SHA-256 of the content, where the key is another."},"stored":{"type":"boolean","description":"The content was copied to epochs/<epoch>/inputs."},"parameters":{"type":"array","maxItems":256,"description":"Values that the item was made of, instead of a file.","items":{"type":"object","additionalProperties":false,"required":["name","value"],"properties":{"name":{"type":"string","pattern":"^[^\\u0000]{1,256}$"},"value":{"type":"string","pattern":"^[^\\u0000]{0,4096}$"}}}},"origin":{"type":"string","pattern":"^[^\\u0000]{1,16384}$","description":"Which file the input is, however its path was spelled: the origin of an input root and the path below it."},"byName":{"type":"boolean","const":true,"description":"The job is of an older format: the name identifies the item, and the origin only locates its file."},"position":{"type":"integer","minimum":1,"maximum":9007199254740991,"description":"Position in the list of the run that named the item last."},"modifiedNs":{"type":"string","pattern":"^-?[0-9]{1,20}$","description":"Modification time of the file, in Unix nanoseconds. Absent when the file was too new for its time to be trusted."},"unhashed":{"type":"boolean","const":true,"description":"The content digest is made from the size and the modification time, not from the bytes."},"finding":{"description":"What the content did to the program that measures coverage.","type":"object","additionalProperties":false,"required":["kind"],"properties":{"kind":{"type":"string","enum":["crash","hang"]},"signal":{"type":"string","pattern":"^SIG[A-Z0-9+-]{1,16}$"}}},"rank":{"type":"integer","minimum":0,"maximum":255,"description":"Items of a lower rank should start first."},"needs":{"description":"Resources of this item, in place of those that the options give to every item.","type":"object","additionalProperties":false,"required":[],"properties":{"cpus":{"type":"number","exclusiveMinimum":0},"memoryBytes":{"type":"integer","minimum":1,"maximum":9007199254740991},"gpus":{"type":"integer","minimum":0,"maximum":65535},"timeoutMs":{"type":"integer","minimum":0,"maximum":9007199254740991}}},"features":{"type":"array","maxItems":16777216,"description":"Coverage features of the item. They enter the features of its shard together with it.","items":{"type":"integer","minimum":0,"maximum":9007199254740991}}}},{"description":"done, failed or withdrawn -> pending: the item is run again, with all its attempts.","type":"object","additionalProperties":false,"required":["kind","item","token","name","bytes","parent","adopted"],"properties":{"kind":{"const":"again","type":"string"},"item":{"type":"string","pattern":"^[0-9a-f]{64}$","description":"Key of the item."},"name":{"anyOf":[{"type":"null"},{"type":"string","pattern":"^[^\\u0000]{1,4096}$","description":"Path of the input, as it was found."}]},"bytes":{"type":"integer","minimum":0,"maximum":9007199254740991},"parent":{"anyOf":[{"type":"null"},{"type":"string","pattern":"^[0-9a-f]{64}$"}]},"adopted":{"type":"boolean","description":"The content stands in our own store."},"content":{"type":"string","pattern":"^[0-9a-f]{64}$","description":"SHA-256 of the content, where the key is another."},"stored":{"type":"boolean","description":"The content was copied to epochs/<epoch>/inputs."},"parameters":{"type":"array","maxItems":256,"description":"Values that the item was made of, instead of a file.","items":{"type":"object","additionalProperties":false,"required":["name","value"],"properties":{"name":{"type":"string","pattern":"^[^\\u0000]{1,256}$"},"value":{"type":"string","pattern":"^[^\\u0000]{0,4096}$"}}}},"token":{"type":"integer","minimum":0,"maximum":9007199254740991,"description":"Number of grants of this item so far: it only grows."},"origin":{"type":"string","pattern":"^[^\\u0000]{1,16384}$","description":"Which file the input is, however its path was spelled: the origin of an input root and the path below it."},"byName":{"type":"boolean","const":true,"description":"The job is of an older format: the name identifies the item, and the origin only locates its file."},"position":{"type":"integer","minimum":1,"maximum":9007199254740991,"description":"Position in the list of the run that named the item last."},"modifiedNs":{"type":"string","pattern":"^-?[0-9]{1,20}$","description":"Modification time of the file, in Unix nanoseconds. Absent when the file was too new for its time to be trusted."},"unhashed":{"type":"boolean","const":true,"description":"The content digest is made from the size and the modification time, not from the bytes."},"finding":{"description":"What the content did to the program that measures coverage.","type":"object","additionalProperties":false,"required":["kind"],"properties":{"kind":{"type":"string","enum":["crash","hang"]},"signal":{"type":"string","pattern":"^SIG[A-Z0-9+-]{1,16}$"}}},"rank":{"type":"integer","minimum":0,"maximum":255,"description":"Items of a lower rank should start first."},"needs":{"description":"Resources of this item, in place of those that the options give to every item.","type":"object","additionalProperties":false,"required":[],"properties":{"cpus":{"type":"number","exclusiveMinimum":0},"memoryBytes":{"type":"integer","minimum":1,"maximum":9007199254740991},"gpus":{"type":"integer","minimum":0,"maximum":65535},"timeoutMs":{"type":"integer","minimum":0,"maximum":9007199254740991}}}}},{"description":"leased or failed -> withdrawn: its input has another content now.","type":"object","additionalProperties":false,"required":["kind","item","token"],"properties":{"kind":{"const":"withdraw","type":"string"},"item":{"type":"string","pattern":"^[0-9a-f]{64}$","description":"Key of the item."},"token":{"type":"integer","minimum":0,"maximum":9007199254740991,"description":"Number of grants of this item so far: it only grows."}}},{"description":"leased -> pending, for a member that sees the input; failed when no member does.","type":"object","additionalProperties":false,"required":["kind","item","token","reason"],"properties":{"kind":{"const":"miss","type":"string"},"item":{"type":"string","pattern":"^[0-9a-f]{64}$","description":"Key of the item."},"token":{"type":"integer","minimum":1,"maximum":9007199254740991,"description":"Number of grants of this item so far: it only grows."},"reason":{"type":"string","pattern":"^[^\\u0000]{0,512}$","description":"For people."},"setAside":{"type":"boolean","const":true,"description":"The input belongs to a directory that this master does not name: when no member sees it, the item leaves the selection and does not fail."}}},{"description":"leased -> pending, or failed when final.","type":"object","additionalProperties":false,"required":["kind","item","token","reason","limit","final"],"properties":{"kind":{"const":"fail","type":"string"},"item":{"type":"string","pattern":"^[0-9a-f]{64}$","description":"Key of the item."},"token":{"type":"integer","minimum":1,"maximum":9007199254740991,"description":"Number of grants of this item so far: it only grows."},"reason":{"type":"string","pattern":"^[^\\u0000]{0,512}$","description":"For people."},"limit":{"type":"integer","minimum":1,"maximum":9007199254740991,"description":"Attempts allowed by the writer."},"final":{"type":"boolean","description":"Exactly when attempts have reached the limit."},"said":{"type":"string","pattern":"^[^\\u0000]{1,200}$","description":"Last line that the command wrote on standard error."},"result":{"description":"How the attempt ended.","type":"object","additionalProperties":false,"required":["exitStatus","signal","durationMs","stdout","stderr"],"properties":{"exitStatus":{"anyOf":[{"type":"null"},{"type":"integer","minimum":0,"maximum":255}]},"signal":{"anyOf":[{"type":"null"},{"type":"string","pattern":"^SIG[A-Z0-9+-]{1,16}$"}]},"durationMs":{"type":"integer","minimum":0,"maximum":9007199254740991},"stdout":{"type":"object","additionalProperties":false,"required":["bytes","sha256"],"properties":{"bytes":{"type":"integer","minimum":0,"maximum":9007199254740991},"sha256":{"type":"string","pattern":"^[0-9a-f]{64}$"}}},"stderr":{"type":"object","additionalProperties":false,"required":["bytes","sha256"],"properties":{"bytes":{"type":"integer","minimum":0,"maximum":9007199254740991},"sha256":{"type":"string","pattern":"^[0-9a-f]{64}$"}}},"timedOut":{"type":"boolean"},"finding":{"type":"string","enum":["crash"],"description":"What the command found out about its input by the way it ended."},"startedAt":{"type":"integer","minimum":0,"maximum":9007199254740991,"description":"Unix milliseconds, by the clock of its host."},"host":{"type":"string","pattern":"^[^\\u0000]{1,128}$"},"worker":{"type":"integer","minimum":1,"maximum":65535},"attempts":{"type":"integer","minimum":1,"maximum":9007199254740991,"description":"Attempts at the item, this one included."},"name":{"type":"string","pattern":"^[^\\u0000]{1,4096}$","description":"Of the item."},"content":{"type":"string","pattern":"^[0-9a-f]{64}$","description":"SHA-256 of the content, where the key is another."},"parameters":{"type":"array","maxItems":256,"description":"Values that the item was made of, instead of a file.","items":{"type":"object","additionalProperties":false,"required":["name","value"],"properties":{"name":{"type":"string","pattern":"^[^\\u0000]{1,256}$"},"value":{"type":"string","pattern":"^[^\\u0000]{0,4096}$"}}}},"origin":{"type":"string","pattern":"^[^\\u0000]{1,16384}$","description":"Which file the input is, however its path was spelled: the origin of an input root and the path below it."},"leftoversKilled":{"type":"boolean","const":true,"description":"Processes that the command left behind still held its output and were killed."},"usage":{"description":"Measured use of resources; a key is absent where it cannot be measured.","type":"object","additionalProperties":false,"required":[],"properties":{"cpuMs":{"type":"integer","minimum":0,"maximum":9007199254740991},"peakMemoryBytes":{"type":"integer","minimum":0,"maximum":9007199254740991}}}}}}},{"description":"leased -> pending; the grant does not count as an attempt.","type":"object","additionalProperties":false,"required":["kind","item","token"],"properties":{"kind":{"const":"release","type":"string"},"item":{"type":"string","pattern":"^[0-9a-f]{64}$","description":"Key of the item."},"token":{"type":"integer","minimum":1,"maximum":9007199254740991,"description":"Number of grants of this item so far: it only grows."}}},{"description":"leased -> pending, taken back by whoever may write to the directory; the grant does not count as an attempt. Alone in its transaction, its writer need be no member.","type":"object","additionalProperties":false,"required":["kind","item","token"],"properties":{"kind":{"const":"revoke","type":"string"},"item":{"type":"string","pattern":"^[0-9a-f]{64}$","description":"Key of the item."},"token":{"type":"integer","minimum":1,"maximum":9007199254740991,"description":"Number of grants of this item so far: it only grows."}}},{"description":"Takes a known item into the selection of the shard. Its phase stays.","type":"object","additionalProperties":false,"required":["kind","item"],"properties":{"kind":{"const":"select","type":"string"},"item":{"type":"string","pattern":"^[0-9a-f]{64}$","description":"Key of the item."},"input":{"description":"Replaces what is known of the input.","type":"object","additionalProperties":false,"required":["name","bytes","parent","adopted"],"properties":{"name":{"anyOf":[{"type":"null"},{"type":"string","pattern":"^[^\\u0000]{1,4096}$","description":"Path of the input, as it was found."}]},"bytes":{"type":"integer","minimum":0,"maximum":9007199254740991},"parent":{"anyOf":[{"type":"null"},{"type":"string","pattern":"^[0-9a-f]{64}$"}]},"adopted":{"type":"boolean","description":"The content stands in our own store."},"content":{"type":"string","pattern":"^[0-9a-f]{64}$","description":"SHA-256 of the content, where the key is another."},"stored":{"type":"boolean","description":"The content was copied to epochs/<epoch>/inputs."},"parameters":{"type":"array","maxItems":256,"description":"Values that the item was made of, instead of a file.","items":{"type":"object","additionalProperties":false,"required":["name","value"],"properties":{"name":{"type":"string","pattern":"^[^\\u0000]{1,256}$"},"value":{"type":"string","pattern":"^[^\\u0000]{0,4096}$"}}}},"origin":{"type":"string","pattern":"^[^\\u0000]{1,16384}$","description":"Which file the input is, however its path was spelled: the origin of an input root and the path below it."},"byName":{"type":"boolean","const":true,"description":"The job is of an older format: the name identifies the item, and the origin only locates its file."},"position":{"type":"integer","minimum":1,"maximum":9007199254740991,"description":"Position in the list of the run that named the item last."},"modifiedNs":{"type":"string","pattern":"^-?[0-9]{1,20}$","description":"Modification time of the file, in Unix nanoseconds. Absent when the file was too new for its time to be trusted."},"unhashed":{"type":"boolean","const":true,"description":"The content digest is made from the size and the modification time, not from the bytes."},"finding":{"description":"What the content did to the program that measures coverage.","type":"object","additionalProperties":false,"required":["kind"],"properties":{"kind":{"type":"string","enum":["crash","hang"]},"signal":{"type":"string","pattern":"^SIG[A-Z0-9+-]{1,16}$"}}},"rank":{"type":"integer","minimum":0,"maximum":255,"description":"Items of a lower rank should start first."},"needs":{"description":"Resources of this item, in place of those that the options give to every item.","type":"object","additionalProperties":false,"required":[],"properties":{"cpus":{"type":"number","exclusiveMinimum":0},"memoryBytes":{"type":"integer","minimum":1,"maximum":9007199254740991},"gpus":{"type":"integer","minimum":0,"maximum":65535},"timeoutMs":{"type":"integer","minimum":0,"maximum":9007199254740991}}}}}}},{"description":"pending or leased -> failed, on request. It uses a token, so that the holder of a lease is refused.","type":"object","additionalProperties":false,"required":["kind","item","token","reason"],"properties":{"kind":{"const":"cancel","type":"string"},"item":{"type":"string","pattern":"^[0-9a-f]{64}$","description":"Key of the item."},"token":{"type":"integer","minimum":0,"maximum":9007199254740991,"description":"Number of grants of this item so far: it only grows."},"reason":{"type":"string","pattern":"^[^\\u0000]{0,512}$","description":"For people."}}},{"description":"First operation of the first transaction of a newer view: expires every lease of a non-member.","type":"object","additionalProperties":false,"required":["kind","members"],"properties":{"kind":{"const":"view","type":"string"},"members":{"type":"array","maxItems":4096,"items":{"type":"string","pattern":"^[0-9a-f]{32}$"}},"lone":{"type":"boolean","const":true,"description":"An item that was lost twice with its master runs alone; a loss is an attempt only while it ran alone. Left out: each loss is one."},"selection":{"type":"integer","minimum":1,"maximum":2147483647,"description":"A higher number than that of the shard begins a new selection, which holds no item yet."}}},{"description":"Last operation: the transactions that follow stand in this directory.","type":"object","additionalProperties":false,"required":["kind","segment"],"properties":{"kind":{"const":"roll","type":"string"},"segment":{"type":"string","pattern":"^[1-9][0-9]{0,15}-[0-9a-f]{32}$","description":"Number of its first transaction, and 16 random bytes: no name is used twice."}}}]}},"digest":{"type":"string","pattern":"^[0-9a-f]{64}$"}}};
 const func0 = Object.prototype.hasOwnProperty;
 const pattern4 = new RegExp("^[0-9a-f]{64}$", "u");
 const pattern5 = new RegExp("^([0-9a-f]{64})?$", "u");
@@ -625,7 +619,7 @@ const pattern21 = new RegExp("^\\{[^\\n\\u0000]+\\}$", "u");
 const pattern39 = new RegExp("^-?[0-9]{1,20}$", "u");
 const pattern52 = new RegExp("^[^\\u0000]{0,512}$", "u");
 const pattern55 = new RegExp("^[^\\u0000]{1,200}$", "u");
-const pattern80 = new RegExp("^[1-9][0-9]{0,15}-[0-9a-f]{32}$", "u");
+const pattern79 = new RegExp("^[1-9][0-9]{0,15}-[0-9a-f]{32}$", "u");
 
 function validate20(data, {instancePath="", parentData, parentDataProperty, rootData=data, dynamicAnchors={}}={}){
 /*# sourceURL="flockstep-transaction-v6" */;
@@ -6632,19 +6626,19 @@ if(props0 !== true){
 props0 = true;
 }
 }
-else if(tag0 === "supersede"){
+else if(tag0 === "cancel"){
 const _errs530 = errors;
 if(errors === _errs530){
 if(data9 && typeof data9 == "object" && !Array.isArray(data9)){
 let missing32;
-if((((data9.kind === undefined) || (!(func0.call(data9, "kind")))) && (missing32 = "kind")) || (((data9.item === undefined) || (!(func0.call(data9, "item")))) && (missing32 = "item"))){
+if((((((data9.kind === undefined) || (!(func0.call(data9, "kind")))) && (missing32 = "kind")) || (((data9.item === undefined) || (!(func0.call(data9, "item")))) && (missing32 = "item"))) || (((data9.token === undefined) || (!(func0.call(data9, "token")))) && (missing32 = "token"))) || (((data9.reason === undefined) || (!(func0.call(data9, "reason")))) && (missing32 = "reason"))){
 validate20.errors = [{instancePath:instancePath+"/operations/" + i0,schemaPath:"#/properties/operations/items/oneOf/12/required",keyword:"required",params:{missingProperty: missing32},message:"must have required property '"+missing32+"'"}];
 return false;
 }
 else {
 const _errs532 = errors;
 for(const key38 of Object.keys(data9)){
-if(!((key38 === "kind") || (key38 === "item"))){
+if(!((((key38 === "kind") || (key38 === "item")) || (key38 === "token")) || (key38 === "reason"))){
 validate20.errors = [{instancePath:instancePath+"/operations/" + i0,schemaPath:"#/properties/operations/items/oneOf/12/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key38},message:"must NOT have additional properties"}];
 return false;
 break;
@@ -6658,8 +6652,8 @@ if(typeof data209 !== "string"){
 validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/kind",schemaPath:"#/properties/operations/items/oneOf/12/properties/kind/type",keyword:"type",params:{type: "string"},message:"must be string"}];
 return false;
 }
-if("supersede" !== data209){
-validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/kind",schemaPath:"#/properties/operations/items/oneOf/12/properties/kind/const",keyword:"const",params:{allowedValue: "supersede"},message:"must be equal to constant"}];
+if("cancel" !== data209){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/kind",schemaPath:"#/properties/operations/items/oneOf/12/properties/kind/const",keyword:"const",params:{allowedValue: "cancel"},message:"must be equal to constant"}];
 return false;
 }
 var valid72 = _errs533 === errors;
@@ -6688,6 +6682,56 @@ var valid72 = _errs535 === errors;
 else {
 var valid72 = true;
 }
+if(valid72){
+if(data9.token !== undefined && func0.call(data9, "token")){
+let data211 = data9.token;
+const _errs537 = errors;
+if(!(((typeof data211 == "number") && (!(data211 % 1) && !isNaN(data211))) && (isFinite(data211)))){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/token",schemaPath:"#/properties/operations/items/oneOf/12/properties/token/type",keyword:"type",params:{type: "integer"},message:"must be integer"}];
+return false;
+}
+if(errors === _errs537){
+if((typeof data211 == "number") && (isFinite(data211))){
+if(data211 > 9007199254740991 || isNaN(data211)){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/token",schemaPath:"#/properties/operations/items/oneOf/12/properties/token/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"}];
+return false;
+}
+else {
+if(data211 < 0 || isNaN(data211)){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/token",schemaPath:"#/properties/operations/items/oneOf/12/properties/token/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"}];
+return false;
+}
+}
+}
+}
+var valid72 = _errs537 === errors;
+}
+else {
+var valid72 = true;
+}
+if(valid72){
+if(data9.reason !== undefined && func0.call(data9, "reason")){
+let data212 = data9.reason;
+const _errs539 = errors;
+if(errors === _errs539){
+if(typeof data212 === "string"){
+if(!pattern52.test(data212)){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/reason",schemaPath:"#/properties/operations/items/oneOf/12/properties/reason/pattern",keyword:"pattern",params:{pattern: "^[^\\u0000]{0,512}$"},message:"must match pattern \""+"^[^\\u0000]{0,512}$"+"\""}];
+return false;
+}
+}
+else {
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/reason",schemaPath:"#/properties/operations/items/oneOf/12/properties/reason/type",keyword:"type",params:{type: "string"},message:"must be string"}];
+return false;
+}
+}
+var valid72 = _errs539 === errors;
+}
+else {
+var valid72 = true;
+}
+}
+}
 }
 }
 }
@@ -6701,83 +6745,35 @@ if(props0 !== true){
 props0 = true;
 }
 }
-else if(tag0 === "cancel"){
-const _errs537 = errors;
-if(errors === _errs537){
+else if(tag0 === "view"){
+const _errs541 = errors;
+if(errors === _errs541){
 if(data9 && typeof data9 == "object" && !Array.isArray(data9)){
 let missing33;
-if((((((data9.kind === undefined) || (!(func0.call(data9, "kind")))) && (missing33 = "kind")) || (((data9.item === undefined) || (!(func0.call(data9, "item")))) && (missing33 = "item"))) || (((data9.token === undefined) || (!(func0.call(data9, "token")))) && (missing33 = "token"))) || (((data9.reason === undefined) || (!(func0.call(data9, "reason")))) && (missing33 = "reason"))){
+if((((data9.kind === undefined) || (!(func0.call(data9, "kind")))) && (missing33 = "kind")) || (((data9.members === undefined) || (!(func0.call(data9, "members")))) && (missing33 = "members"))){
 validate20.errors = [{instancePath:instancePath+"/operations/" + i0,schemaPath:"#/properties/operations/items/oneOf/13/required",keyword:"required",params:{missingProperty: missing33},message:"must have required property '"+missing33+"'"}];
 return false;
 }
 else {
-const _errs539 = errors;
+const _errs543 = errors;
 for(const key39 of Object.keys(data9)){
-if(!((((key39 === "kind") || (key39 === "item")) || (key39 === "token")) || (key39 === "reason"))){
+if(!((((key39 === "kind") || (key39 === "members")) || (key39 === "lone")) || (key39 === "selection"))){
 validate20.errors = [{instancePath:instancePath+"/operations/" + i0,schemaPath:"#/properties/operations/items/oneOf/13/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key39},message:"must NOT have additional properties"}];
 return false;
 break;
 }
 }
-if(_errs539 === errors){
+if(_errs543 === errors){
 if(data9.kind !== undefined && func0.call(data9, "kind")){
-let data211 = data9.kind;
-const _errs540 = errors;
-if(typeof data211 !== "string"){
+let data213 = data9.kind;
+const _errs544 = errors;
+if(typeof data213 !== "string"){
 validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/kind",schemaPath:"#/properties/operations/items/oneOf/13/properties/kind/type",keyword:"type",params:{type: "string"},message:"must be string"}];
 return false;
 }
-if("cancel" !== data211){
-validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/kind",schemaPath:"#/properties/operations/items/oneOf/13/properties/kind/const",keyword:"const",params:{allowedValue: "cancel"},message:"must be equal to constant"}];
+if("view" !== data213){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/kind",schemaPath:"#/properties/operations/items/oneOf/13/properties/kind/const",keyword:"const",params:{allowedValue: "view"},message:"must be equal to constant"}];
 return false;
-}
-var valid74 = _errs540 === errors;
-}
-else {
-var valid74 = true;
-}
-if(valid74){
-if(data9.item !== undefined && func0.call(data9, "item")){
-let data212 = data9.item;
-const _errs542 = errors;
-if(errors === _errs542){
-if(typeof data212 === "string"){
-if(!pattern4.test(data212)){
-validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/item",schemaPath:"#/properties/operations/items/oneOf/13/properties/item/pattern",keyword:"pattern",params:{pattern: "^[0-9a-f]{64}$"},message:"must match pattern \""+"^[0-9a-f]{64}$"+"\""}];
-return false;
-}
-}
-else {
-validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/item",schemaPath:"#/properties/operations/items/oneOf/13/properties/item/type",keyword:"type",params:{type: "string"},message:"must be string"}];
-return false;
-}
-}
-var valid74 = _errs542 === errors;
-}
-else {
-var valid74 = true;
-}
-if(valid74){
-if(data9.token !== undefined && func0.call(data9, "token")){
-let data213 = data9.token;
-const _errs544 = errors;
-if(!(((typeof data213 == "number") && (!(data213 % 1) && !isNaN(data213))) && (isFinite(data213)))){
-validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/token",schemaPath:"#/properties/operations/items/oneOf/13/properties/token/type",keyword:"type",params:{type: "integer"},message:"must be integer"}];
-return false;
-}
-if(errors === _errs544){
-if((typeof data213 == "number") && (isFinite(data213))){
-if(data213 > 9007199254740991 || isNaN(data213)){
-validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/token",schemaPath:"#/properties/operations/items/oneOf/13/properties/token/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"}];
-return false;
-}
-else {
-if(data213 < 0 || isNaN(data213)){
-validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/token",schemaPath:"#/properties/operations/items/oneOf/13/properties/token/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"}];
-return false;
-}
-}
-}
 }
 var valid74 = _errs544 === errors;
 }
@@ -6785,22 +6781,90 @@ else {
 var valid74 = true;
 }
 if(valid74){
-if(data9.reason !== undefined && func0.call(data9, "reason")){
-let data214 = data9.reason;
+if(data9.members !== undefined && func0.call(data9, "members")){
+let data214 = data9.members;
 const _errs546 = errors;
 if(errors === _errs546){
-if(typeof data214 === "string"){
-if(!pattern52.test(data214)){
-validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/reason",schemaPath:"#/properties/operations/items/oneOf/13/properties/reason/pattern",keyword:"pattern",params:{pattern: "^[^\\u0000]{0,512}$"},message:"must match pattern \""+"^[^\\u0000]{0,512}$"+"\""}];
+if(Array.isArray(data214)){
+if(data214.length > 4096){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/members",schemaPath:"#/properties/operations/items/oneOf/13/properties/members/maxItems",keyword:"maxItems",params:{limit: 4096},message:"must NOT have more than 4096 items"}];
+return false;
+}
+else {
+var valid75 = true;
+const len8 = data214.length;
+for(let i8=0; i8<len8; i8++){
+let data215 = data214[i8];
+const _errs548 = errors;
+if(errors === _errs548){
+if(typeof data215 === "string"){
+if(!pattern6.test(data215)){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/members/" + i8,schemaPath:"#/properties/operations/items/oneOf/13/properties/members/items/pattern",keyword:"pattern",params:{pattern: "^[0-9a-f]{32}$"},message:"must match pattern \""+"^[0-9a-f]{32}$"+"\""}];
 return false;
 }
 }
 else {
-validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/reason",schemaPath:"#/properties/operations/items/oneOf/13/properties/reason/type",keyword:"type",params:{type: "string"},message:"must be string"}];
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/members/" + i8,schemaPath:"#/properties/operations/items/oneOf/13/properties/members/items/type",keyword:"type",params:{type: "string"},message:"must be string"}];
+return false;
+}
+}
+var valid75 = _errs548 === errors;
+if(!valid75){
+break;
+}
+}
+}
+}
+else {
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/members",schemaPath:"#/properties/operations/items/oneOf/13/properties/members/type",keyword:"type",params:{type: "array"},message:"must be array"}];
 return false;
 }
 }
 var valid74 = _errs546 === errors;
+}
+else {
+var valid74 = true;
+}
+if(valid74){
+if(data9.lone !== undefined && func0.call(data9, "lone")){
+let data216 = data9.lone;
+const _errs550 = errors;
+if(typeof data216 !== "boolean"){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/lone",schemaPath:"#/properties/operations/items/oneOf/13/properties/lone/type",keyword:"type",params:{type: "boolean"},message:"must be boolean"}];
+return false;
+}
+if(true !== data216){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/lone",schemaPath:"#/properties/operations/items/oneOf/13/properties/lone/const",keyword:"const",params:{allowedValue: true},message:"must be equal to constant"}];
+return false;
+}
+var valid74 = _errs550 === errors;
+}
+else {
+var valid74 = true;
+}
+if(valid74){
+if(data9.selection !== undefined && func0.call(data9, "selection")){
+let data217 = data9.selection;
+const _errs552 = errors;
+if(!(((typeof data217 == "number") && (!(data217 % 1) && !isNaN(data217))) && (isFinite(data217)))){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/selection",schemaPath:"#/properties/operations/items/oneOf/13/properties/selection/type",keyword:"type",params:{type: "integer"},message:"must be integer"}];
+return false;
+}
+if(errors === _errs552){
+if((typeof data217 == "number") && (isFinite(data217))){
+if(data217 > 2147483647 || isNaN(data217)){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/selection",schemaPath:"#/properties/operations/items/oneOf/13/properties/selection/maximum",keyword:"maximum",params:{comparison: "<=", limit: 2147483647},message:"must be <= 2147483647"}];
+return false;
+}
+else {
+if(data217 < 1 || isNaN(data217)){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/selection",schemaPath:"#/properties/operations/items/oneOf/13/properties/selection/minimum",keyword:"minimum",params:{comparison: ">=", limit: 1},message:"must be >= 1"}];
+return false;
+}
+}
+}
+}
+var valid74 = _errs552 === errors;
 }
 else {
 var valid74 = true;
@@ -6820,131 +6884,61 @@ if(props0 !== true){
 props0 = true;
 }
 }
-else if(tag0 === "view"){
-const _errs548 = errors;
-if(errors === _errs548){
+else if(tag0 === "roll"){
+const _errs554 = errors;
+if(errors === _errs554){
 if(data9 && typeof data9 == "object" && !Array.isArray(data9)){
 let missing34;
-if((((data9.kind === undefined) || (!(func0.call(data9, "kind")))) && (missing34 = "kind")) || (((data9.members === undefined) || (!(func0.call(data9, "members")))) && (missing34 = "members"))){
+if((((data9.kind === undefined) || (!(func0.call(data9, "kind")))) && (missing34 = "kind")) || (((data9.segment === undefined) || (!(func0.call(data9, "segment")))) && (missing34 = "segment"))){
 validate20.errors = [{instancePath:instancePath+"/operations/" + i0,schemaPath:"#/properties/operations/items/oneOf/14/required",keyword:"required",params:{missingProperty: missing34},message:"must have required property '"+missing34+"'"}];
 return false;
 }
 else {
-const _errs550 = errors;
+const _errs556 = errors;
 for(const key40 of Object.keys(data9)){
-if(!((((key40 === "kind") || (key40 === "members")) || (key40 === "lone")) || (key40 === "selection"))){
+if(!((key40 === "kind") || (key40 === "segment"))){
 validate20.errors = [{instancePath:instancePath+"/operations/" + i0,schemaPath:"#/properties/operations/items/oneOf/14/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key40},message:"must NOT have additional properties"}];
 return false;
 break;
 }
 }
-if(_errs550 === errors){
+if(_errs556 === errors){
 if(data9.kind !== undefined && func0.call(data9, "kind")){
-let data215 = data9.kind;
-const _errs551 = errors;
-if(typeof data215 !== "string"){
+let data218 = data9.kind;
+const _errs557 = errors;
+if(typeof data218 !== "string"){
 validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/kind",schemaPath:"#/properties/operations/items/oneOf/14/properties/kind/type",keyword:"type",params:{type: "string"},message:"must be string"}];
 return false;
 }
-if("view" !== data215){
-validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/kind",schemaPath:"#/properties/operations/items/oneOf/14/properties/kind/const",keyword:"const",params:{allowedValue: "view"},message:"must be equal to constant"}];
+if("roll" !== data218){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/kind",schemaPath:"#/properties/operations/items/oneOf/14/properties/kind/const",keyword:"const",params:{allowedValue: "roll"},message:"must be equal to constant"}];
 return false;
 }
-var valid76 = _errs551 === errors;
-}
-else {
-var valid76 = true;
-}
-if(valid76){
-if(data9.members !== undefined && func0.call(data9, "members")){
-let data216 = data9.members;
-const _errs553 = errors;
-if(errors === _errs553){
-if(Array.isArray(data216)){
-if(data216.length > 4096){
-validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/members",schemaPath:"#/properties/operations/items/oneOf/14/properties/members/maxItems",keyword:"maxItems",params:{limit: 4096},message:"must NOT have more than 4096 items"}];
-return false;
+var valid77 = _errs557 === errors;
 }
 else {
 var valid77 = true;
-const len8 = data216.length;
-for(let i8=0; i8<len8; i8++){
-let data217 = data216[i8];
-const _errs555 = errors;
-if(errors === _errs555){
-if(typeof data217 === "string"){
-if(!pattern6.test(data217)){
-validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/members/" + i8,schemaPath:"#/properties/operations/items/oneOf/14/properties/members/items/pattern",keyword:"pattern",params:{pattern: "^[0-9a-f]{32}$"},message:"must match pattern \""+"^[0-9a-f]{32}$"+"\""}];
-return false;
 }
-}
-else {
-validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/members/" + i8,schemaPath:"#/properties/operations/items/oneOf/14/properties/members/items/type",keyword:"type",params:{type: "string"},message:"must be string"}];
-return false;
-}
-}
-var valid77 = _errs555 === errors;
-if(!valid77){
-break;
-}
-}
-}
-}
-else {
-validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/members",schemaPath:"#/properties/operations/items/oneOf/14/properties/members/type",keyword:"type",params:{type: "array"},message:"must be array"}];
-return false;
-}
-}
-var valid76 = _errs553 === errors;
-}
-else {
-var valid76 = true;
-}
-if(valid76){
-if(data9.lone !== undefined && func0.call(data9, "lone")){
-let data218 = data9.lone;
-const _errs557 = errors;
-if(typeof data218 !== "boolean"){
-validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/lone",schemaPath:"#/properties/operations/items/oneOf/14/properties/lone/type",keyword:"type",params:{type: "boolean"},message:"must be boolean"}];
-return false;
-}
-if(true !== data218){
-validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/lone",schemaPath:"#/properties/operations/items/oneOf/14/properties/lone/const",keyword:"const",params:{allowedValue: true},message:"must be equal to constant"}];
-return false;
-}
-var valid76 = _errs557 === errors;
-}
-else {
-var valid76 = true;
-}
-if(valid76){
-if(data9.selection !== undefined && func0.call(data9, "selection")){
-let data219 = data9.selection;
+if(valid77){
+if(data9.segment !== undefined && func0.call(data9, "segment")){
+let data219 = data9.segment;
 const _errs559 = errors;
-if(!(((typeof data219 == "number") && (!(data219 % 1) && !isNaN(data219))) && (isFinite(data219)))){
-validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/selection",schemaPath:"#/properties/operations/items/oneOf/14/properties/selection/type",keyword:"type",params:{type: "integer"},message:"must be integer"}];
-return false;
-}
 if(errors === _errs559){
-if((typeof data219 == "number") && (isFinite(data219))){
-if(data219 > 2147483647 || isNaN(data219)){
-validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/selection",schemaPath:"#/properties/operations/items/oneOf/14/properties/selection/maximum",keyword:"maximum",params:{comparison: "<=", limit: 2147483647},message:"must be <= 2147483647"}];
-return false;
-}
-else {
-if(data219 < 1 || isNaN(data219)){
-validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/selection",schemaPath:"#/properties/operations/items/oneOf/14/properties/selection/minimum",keyword:"minimum",params:{comparison: ">=", limit: 1},message:"must be >= 1"}];
+if(typeof data219 === "string"){
+if(!pattern79.test(data219)){
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/segment",schemaPath:"#/properties/operations/items/oneOf/14/properties/segment/pattern",keyword:"pattern",params:{pattern: "^[1-9][0-9]{0,15}-[0-9a-f]{32}$"},message:"must match pattern \""+"^[1-9][0-9]{0,15}-[0-9a-f]{32}$"+"\""}];
 return false;
 }
 }
+else {
+validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/segment",schemaPath:"#/properties/operations/items/oneOf/14/properties/segment/type",keyword:"type",params:{type: "string"},message:"must be string"}];
+return false;
 }
 }
-var valid76 = _errs559 === errors;
+var valid77 = _errs559 === errors;
 }
 else {
-var valid76 = true;
-}
-}
+var valid77 = true;
 }
 }
 }
@@ -6952,75 +6946,6 @@ var valid76 = true;
 }
 else {
 validate20.errors = [{instancePath:instancePath+"/operations/" + i0,schemaPath:"#/properties/operations/items/oneOf/14/type",keyword:"type",params:{type: "object"},message:"must be object"}];
-return false;
-}
-}
-if(props0 !== true){
-props0 = true;
-}
-}
-else if(tag0 === "roll"){
-const _errs561 = errors;
-if(errors === _errs561){
-if(data9 && typeof data9 == "object" && !Array.isArray(data9)){
-let missing35;
-if((((data9.kind === undefined) || (!(func0.call(data9, "kind")))) && (missing35 = "kind")) || (((data9.segment === undefined) || (!(func0.call(data9, "segment")))) && (missing35 = "segment"))){
-validate20.errors = [{instancePath:instancePath+"/operations/" + i0,schemaPath:"#/properties/operations/items/oneOf/15/required",keyword:"required",params:{missingProperty: missing35},message:"must have required property '"+missing35+"'"}];
-return false;
-}
-else {
-const _errs563 = errors;
-for(const key41 of Object.keys(data9)){
-if(!((key41 === "kind") || (key41 === "segment"))){
-validate20.errors = [{instancePath:instancePath+"/operations/" + i0,schemaPath:"#/properties/operations/items/oneOf/15/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key41},message:"must NOT have additional properties"}];
-return false;
-break;
-}
-}
-if(_errs563 === errors){
-if(data9.kind !== undefined && func0.call(data9, "kind")){
-let data220 = data9.kind;
-const _errs564 = errors;
-if(typeof data220 !== "string"){
-validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/kind",schemaPath:"#/properties/operations/items/oneOf/15/properties/kind/type",keyword:"type",params:{type: "string"},message:"must be string"}];
-return false;
-}
-if("roll" !== data220){
-validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/kind",schemaPath:"#/properties/operations/items/oneOf/15/properties/kind/const",keyword:"const",params:{allowedValue: "roll"},message:"must be equal to constant"}];
-return false;
-}
-var valid79 = _errs564 === errors;
-}
-else {
-var valid79 = true;
-}
-if(valid79){
-if(data9.segment !== undefined && func0.call(data9, "segment")){
-let data221 = data9.segment;
-const _errs566 = errors;
-if(errors === _errs566){
-if(typeof data221 === "string"){
-if(!pattern80.test(data221)){
-validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/segment",schemaPath:"#/properties/operations/items/oneOf/15/properties/segment/pattern",keyword:"pattern",params:{pattern: "^[1-9][0-9]{0,15}-[0-9a-f]{32}$"},message:"must match pattern \""+"^[1-9][0-9]{0,15}-[0-9a-f]{32}$"+"\""}];
-return false;
-}
-}
-else {
-validate20.errors = [{instancePath:instancePath+"/operations/" + i0+"/segment",schemaPath:"#/properties/operations/items/oneOf/15/properties/segment/type",keyword:"type",params:{type: "string"},message:"must be string"}];
-return false;
-}
-}
-var valid79 = _errs566 === errors;
-}
-else {
-var valid79 = true;
-}
-}
-}
-}
-}
-else {
-validate20.errors = [{instancePath:instancePath+"/operations/" + i0,schemaPath:"#/properties/operations/items/oneOf/15/type",keyword:"type",params:{type: "object"},message:"must be object"}];
 return false;
 }
 }
@@ -7063,11 +6988,11 @@ var valid0 = true;
 }
 if(valid0){
 if(data.digest !== undefined && func0.call(data, "digest")){
-let data222 = data.digest;
-const _errs568 = errors;
-if(errors === _errs568){
-if(typeof data222 === "string"){
-if(!pattern4.test(data222)){
+let data220 = data.digest;
+const _errs561 = errors;
+if(errors === _errs561){
+if(typeof data220 === "string"){
+if(!pattern4.test(data220)){
 validate20.errors = [{instancePath:instancePath+"/digest",schemaPath:"#/properties/digest/pattern",keyword:"pattern",params:{pattern: "^[0-9a-f]{64}$"},message:"must match pattern \""+"^[0-9a-f]{64}$"+"\""}];
 return false;
 }
@@ -7077,7 +7002,7 @@ validate20.errors = [{instancePath:instancePath+"/digest",schemaPath:"#/properti
 return false;
 }
 }
-var valid0 = _errs568 === errors;
+var valid0 = _errs561 === errors;
 }
 else {
 var valid0 = true;

@@ -1,7 +1,4 @@
-/**
- * What becomes of the items of a file's older contents when a scan finds a newer one. A failure from an earlier
- * run is withdrawn, because the input was corrected. An item that a watched file had in this run is superseded.
- */
+/** Withdraws the failures of files that have another content now, because the user has corrected those inputs. */
 import type { TakenLease } from '../protocol/lease.ts';
 import type { NewItem } from '../protocol/ledger-requests.ts';
 import { valuesOf } from '../protocol/values.ts';
@@ -10,12 +7,10 @@ import type { Selector } from './ledger-selector.ts';
 const isFile = ({ adopted, parameters }: Pick<NewItem, 'adopted' | 'parameters'>): boolean =>
   !adopted && valuesOf(parameters).length === 0;
 
-export class OlderContents {
+export class CorrectedInputs {
   private readonly selector: Selector;
   /** Failed items by the identity of their file; gathered at the first use. */
   private failed: Map<string, TakenLease[]> | null = null;
-  /** By the origin of a watched file: the item of the content that it had last. */
-  private readonly watched = new Map<string, string>();
 
   constructor(selector: Selector) {
     this.selector = selector;
@@ -34,21 +29,6 @@ export class OlderContents {
       older.map((lease) => selector.submit({ kind: 'withdraw', ...lease })),
     );
     return older.filter((_, index) => outcomes[index]?.kind === 'moved');
-  }
-
-  /** `found` have just been selected, from a watched directory. */
-  async supersede(found: readonly NewItem[]): Promise<void> {
-    const { selector } = this;
-    const older: string[] = [];
-    for (const item of found) {
-      // An item that is a content alone may stand for other files too.
-      if (item.origin === undefined || item.isNamed !== true || !selector.identity.isNamed)
-        continue;
-      const [before, now] = [this.watched.get(item.origin), selector.keyOf(item)];
-      if (before !== undefined && before !== now) older.push(before);
-      this.watched.set(item.origin, now);
-    }
-    await Promise.all(older.map((item) => selector.submit({ kind: 'supersede', item })));
   }
 
   private failedByIdentity(): Map<string, TakenLease[]> {
