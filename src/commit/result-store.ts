@@ -12,11 +12,19 @@ import type { OutputFile, ResultPort, SpooledStreams } from '../ports/corpus.ts'
 import type { OutputFiles } from '../ports/output-files.ts';
 import { contentDigest } from '../protocol/content.ts';
 import { isTableName, outputLayout } from '../protocol/output-layout.ts';
-import { openResult, RESULT_BYTES_MAX, stagedOf, type Result } from '../protocol/result.ts';
+import {
+  linesOfTable,
+  openResult,
+  RESULT_BYTES_MAX,
+  stagedOf,
+  TABLE_BYTES_MAX,
+  type Result,
+} from '../protocol/result.ts';
 import { ContentStore } from './content-store.ts';
 import { Directories } from './directories.ts';
 import { ResultFiles, type Folder } from './result-files.ts';
 import { ResultTable } from './result-table.ts';
+import { SerialQueue } from './serial-queue.ts';
 import { Stage, type OutputBudgets } from './stage.ts';
 
 export interface ResultStoreOptions {
@@ -25,6 +33,8 @@ export interface ResultStoreOptions {
   /** A file for each record, or a few growing files. */
   readonly results: 'files' | 'table';
 }
+
+const LINES_PER_TURN = 256;
 
 export class ResultStore implements ResultPort {
   readonly #files: OutputFiles;
@@ -36,6 +46,9 @@ export class ResultStore implements ResultPort {
   readonly #tables: Readonly<Record<Folder, ResultTable>> | null;
   /** Tables that were there when they were first asked for. */
   #tableNames: readonly string[] | null = null;
+  /** By the digest of a record in a table of earlier runs: its files. Read when first needed. */
+  #tabledFiles: Map<string, OutputFile[]> | null = null;
+  readonly #tableReads = new SerialQueue();
 
   constructor(files: OutputFiles, { epoch, budgets, results }: ResultStoreOptions) {
     const directories = new Directories(files);
@@ -128,17 +141,35 @@ export class ResultStore implements ResultPort {
     token: number,
     recordSha256: string,
   ): Promise<OutputFile[] | null> {
+    await this.#files.turn();
     const sealed = this.#files.read(outputLayout.sealed(item, token), RESULT_BYTES_MAX);
     for (const record of [sealed, this.#records.read(item)]) {
       if (record === null || contentDigest(record) !== recordSha256) continue;
       const opened = openResult(record);
       if (opened.ok) return opened.value.files;
     }
-    return null;
+    const tabled = await this.#tableReads.run(
+      async () => (this.#tabledFiles ??= await this.#readTables()),
+    );
+    return tabled.get(recordSha256) ?? null;
   }
 
   discard(item: string, token: number): Promise<void> {
     return this.#stage.discard(item, token);
+  }
+
+  async #readTables(): Promise<Map<string, OutputFile[]>> {
+    const found = new Map<string, OutputFile[]>();
+    for (const name of this.#files.list(outputLayout.results)) {
+      if (!isTableName(name, this.#epoch)) continue;
+      const table = this.#files.read(`${outputLayout.results}/${name}`, TABLE_BYTES_MAX);
+      for (const line of linesOfTable(table ?? new Uint8Array())) {
+        const opened = openResult(line);
+        if (opened.ok) found.set(contentDigest(line), opened.value.files);
+        if (found.size % LINES_PER_TURN === 0) await this.#files.turn();
+      }
+    }
+    return found;
   }
 
   /** The contents of a sealed stage first, then the record that names them. */

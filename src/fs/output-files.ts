@@ -85,6 +85,10 @@ export class RealOutputFiles implements OutputFiles {
     return path === '' ? this.#root : `${this.#root}/${path}`;
   }
 
+  turn(): Promise<void> {
+    return turn();
+  }
+
   exists(path: string): boolean {
     return existsSync(this.hostPath(path));
   }

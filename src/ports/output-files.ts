@@ -37,6 +37,8 @@ export interface AppendOnlyFile {
 export interface OutputFiles {
   /** For commands and for messages. Never written into a record. */
   hostPath(path: string): string;
+  /** Lets timers run between synchronous calls, so that a long series of them delays no heartbeat. */
+  turn(): Promise<void>;
   exists(path: string): boolean;
   isDirectory(path: string): boolean;
   /** Empty when the directory is absent. */

@@ -29,6 +29,9 @@ export const RESULT_BYTES_MAX = 4 * 1024 * 1024;
 /** All file names of one result together, in JSON. */
 export const RESULT_NAMES_BYTES_MAX = 1024 * 1024;
 
+/** Bound for readers of a table. A writer continues in the next file at a quarter of it. */
+export const TABLE_BYTES_MAX = 1024 * 1024 * 1024;
+
 /** What the record says about an execution; a CommandResult of ports/workers.ts fits. */
 export interface Execution {
   readonly exitStatus: number | null;
@@ -174,6 +177,18 @@ export const buildResult = (parts: ResultParts): Uint8Array => {
 };
 
 export const openResult = (bytes: Uint8Array): Opened<Result> => openRecord(bytes, RESULT);
+
+const NEWLINE = 0x0a;
+
+/** Each with its newline; one that was cut short is none. */
+export function* linesOfTable(bytes: Uint8Array): Generator<Uint8Array> {
+  for (let start = 0; ;) {
+    const end = bytes.indexOf(NEWLINE, start) + 1;
+    if (end === 0) return;
+    yield bytes.subarray(start, end);
+    start = end;
+  }
+}
 
 /** As a transaction holds it, whose digest covers it too; null for a text that is none. */
 export const heldResult = (sealed: string): Result | null => {

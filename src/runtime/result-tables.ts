@@ -1,11 +1,13 @@
 /** Results that stand in growing files (`--results table`), as those read them who look at an output directory. */
 import type { SharedDirectory } from '../ports/directory.ts';
 import { isTableName, outputLayout } from '../protocol/output-layout.ts';
-import { openResult, RESULT_BYTES_MAX, type Result } from '../protocol/result.ts';
-
-/** One goes on in the next file once it is a quarter of this long. */
-const TABLE_BYTES_MAX = 1024 * 1024 * 1024;
-const NEWLINE = 0x0a;
+import {
+  linesOfTable,
+  openResult,
+  RESULT_BYTES_MAX,
+  TABLE_BYTES_MAX,
+  type Result,
+} from '../protocol/result.ts';
 
 export interface TabledResult {
   readonly result: Result;
@@ -25,7 +27,7 @@ export function* readTables(
     if (!isTableName(name, epoch)) continue;
     const path = `${outputLayout[folder]}/${name}`;
     const table = output.readFresh(path, TABLE_BYTES_MAX);
-    for (const bytes of linesOf(table ?? new Uint8Array())) {
+    for (const bytes of linesOfTable(table ?? new Uint8Array())) {
       const opened = openResult(bytes);
       if (opened.ok && opened.value.epoch === (epoch ?? opened.value.epoch))
         yield { result: opened.value, bytes, path };
@@ -58,16 +60,6 @@ export function* readFiled(
         if (opened?.ok === true) yield { result: opened.value, path };
       }
     }
-  }
-}
-
-/** Each with its newline; one that was cut short is none. */
-function* linesOf(bytes: Uint8Array): Generator<Uint8Array> {
-  for (let start = 0; ;) {
-    const end = bytes.indexOf(NEWLINE, start) + 1;
-    if (end === 0) return;
-    yield bytes.subarray(start, end);
-    start = end;
   }
 }
 

@@ -54,6 +54,10 @@ export class SimulatedOutputFiles implements OutputFiles {
     return this.#directory.hostPath(path);
   }
 
+  turn(): Promise<void> {
+    return Promise.resolve();
+  }
+
   exists(path: string): boolean {
     return this.#truth(path) !== null;
   }
