@@ -11,9 +11,9 @@ import { join } from 'node:path';
 import { after, describe, it } from 'node:test';
 import { buildShim, shimMissing } from '../../src/testing/index.ts';
 import { judge } from '../support/losses/judge.ts';
-import { jobs } from '../support/losses/jobs.ts';
+import { FAILING_SYNCS, jobs } from '../support/losses/jobs.ts';
 import { strikeOne } from '../support/losses/one-master.ts';
-import { makeScratch, recordJob, type Recording } from '../support/losses/record.ts';
+import { hasFailedSync, makeScratch, recordJob, type Recording } from '../support/losses/record.ts';
 import { LOSSES, caseAt, casesOf, sampleOf, strike } from '../support/losses/sweep.ts';
 import { isTraceable } from '../support/losses/trace.ts';
 import { amount, isLong } from '../support/long.ts';
@@ -36,7 +36,7 @@ const withoutSyncs = (recording: Recording): Recording => ({
   ...recording,
   acts: recording.acts.map((act) => ({
     ...act,
-    changes: act.changes.filter(({ kind }) => kind !== 'sync' && kind !== 'syncfs'),
+    changes: act.changes.filter(({ kind }) => kind !== 'sync'),
   })),
 });
 
@@ -67,6 +67,37 @@ describe('all masters at once', { skip: !isTraceable() && 'strace traces nothing
       }
     });
 });
+
+const failingSyncs: readonly (readonly [job: string, step: string])[] = isLong
+  ? Object.keys(FAILING_SYNCS).flatMap((step) => [
+      ['failures', step] as const,
+      // Lines of a table do not move to history/.
+      ...(step === 'history' ? [] : [['failures-table', step] as const]),
+    ])
+  : [
+      ['failures', 'staged-file'],
+      ['failures-table', 'result'],
+    ];
+
+describe(
+  'a failing sync',
+  { skip: isTraceable() ? shimMissing() : 'strace traces nothing here' },
+  () => {
+    for (const [name, failingSync] of failingSyncs)
+      it(`job ${name} loses nothing after a failed sync of step ${failingSync}`, async () => {
+        const job = jobs.find((each) => each.name === name);
+        assert.ok(job !== undefined);
+        const recording = await recordJob(job, { failingSync });
+        assert.ok(hasFailedSync(recording), 'a sync has failed');
+        const count = amount('FLOCKSTEP_LOSSES', 1, 5);
+        const cases = sampleOf(casesOf(recording, lossesTried, SEED), count, SEED);
+        assert.deepEqual(
+          (await strike(recording, cases)).map(({ text }) => text),
+          [],
+        );
+      });
+  },
+);
 
 const notHere = CALLS === 0 ? 'the long form kills one master' : shimMissing();
 

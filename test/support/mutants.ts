@@ -199,6 +199,51 @@ export const mutants: readonly Mutant[] = [
     name: 'unsynced-table',
     edits: [edit('commit/result-store.js', 'await this.#tables?.results.sync();', '')],
   },
+  // Long output of a failed command enters files/ without a sync.
+  {
+    name: 'unsynced-failure',
+    edits: [
+      edit('commit/result-store.js', 'await this.#stage.seal(item, token, record, true);', ''),
+    ],
+  },
+  // The name of the table that replaces one whose sync has failed is not synced.
+  {
+    name: 'unsynced-new-table',
+    edits: [
+      edit(
+        'commit/result-store.js',
+        'await this.#tables?.results.sync();',
+        'await this.#directories.sync();\n return this.#tables?.results.sync();',
+      ),
+    ],
+  },
+  // An item that leaves nothing does not supersede its older line in a table.
+  {
+    name: 'old-line-counts',
+    edits: [
+      edit(
+        'commit/commit.js',
+        'const wasGrantedBefore = lease.token > lease.attempts',
+        'const wasGrantedBefore = false',
+      ),
+    ],
+  },
+  // A transaction that cannot be read is skipped, and its segment is retired.
+  {
+    name: 'damage-is-skipped',
+    edits: [
+      edit(
+        'runtime/endings.js',
+        'throw damageError(directory, reading.damage);\n }\n endings',
+        'return true;\n }\n endings',
+      ),
+    ],
+  },
+  // A file of a command is synced again after its sync has failed, and then believed.
+  {
+    name: 'failed-sync-is-retried',
+    edits: [edit('commit/stage.js', 'throw lostOutput(failedSync);', 'throw failedSync;')],
+  },
   // Whoever did an item is told that it is done while the ledger does not know it yet.
   {
     name: 'told-before-the-ledger',

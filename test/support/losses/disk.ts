@@ -3,7 +3,8 @@
  * loss of power may.
  *
  * Strict: data lives by a sync of its file, a name by a sync of its directory, a directory by that of the
- * one above it; only syncfs covers all. Modes are never lost.
+ * one above it. Modes are never lost. As on Linux, what a failed sync was to write stays visible and is not
+ * written by the next one; of a directory it is, once the directory has changed again.
  */
 import { createHash } from 'node:crypto';
 import { chmodSync, mkdirSync, writeFileSync } from 'node:fs';
@@ -39,6 +40,8 @@ interface Directory {
   names: Map<string, Node>;
   durable: Map<string, Node>;
   entries: Entry[];
+  /** Its last sync has failed, and nothing has changed since. */
+  seemsClean: boolean;
 }
 
 type Node = File | Directory;
@@ -97,7 +100,7 @@ export class Disk {
   private directory(mode: number): Directory {
     const made: Directory = {
       ...{ kind: 'directory', id: this.nodes.length, mode },
-      ...{ names: new Map(), durable: new Map(), entries: [] },
+      ...{ names: new Map(), durable: new Map(), entries: [], seemsClean: false },
     };
     this.nodes.push(made);
     return made;
@@ -123,6 +126,7 @@ export class Disk {
     if (before !== undefined) this.gone.set(path, before);
     place(parent.names, entry);
     parent.entries.push(entry);
+    parent.seemsClean = false;
   }
 
   private file(path: string): File {
@@ -208,8 +212,12 @@ export class Disk {
         if (node !== undefined) this.sync(node, began);
         return;
       }
-      case 'syncfs':
-        for (const node of this.nodes) this.sync(node, began);
+      case 'failed-sync': {
+        const node = this.find(change.path) ?? this.gone.get(change.path);
+        if (node === undefined) throw new Error(`call ${at}: nothing at ${change.path}`);
+        if (node.kind === 'file') node.edits = [];
+        else node.seemsClean = true;
+      }
     }
   }
 
@@ -219,6 +227,7 @@ export class Disk {
       node.edits = node.edits.filter(({ at }) => at >= began);
       return;
     }
+    if (node.seemsClean) return;
     for (const entry of node.entries) if (entry.at < began) place(node.durable, entry);
     node.entries = node.entries.filter(({ at }) => at >= began);
   }

@@ -3,13 +3,22 @@
  * results, `verify`, `status` and the executions that the commands have noted are compared with what was told
  * before the crash.
  */
-import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import { join, resolve } from 'node:path';
 import { readResults } from '../../../src/index.ts';
 import { messageOf } from '../../../src/errors.ts';
 import { sha256 } from '../../process/job-files.ts';
+import { repair } from './damage.ts';
 import { writeTree, type Tree } from './disk.ts';
-import { filesOf, itemsOf, layOut, outputOf, type Job } from './jobs.ts';
+import { endingOf, failedOf, filesOf, hasTables, itemsOf, layOut, type Job } from './jobs.ts';
 import { runProgram } from './record.ts';
 
 /** What there was when it happened. */
@@ -37,7 +46,7 @@ export interface Shown {
   readonly token: number;
   readonly name: string | null;
   /** Of all that was printed. */
-  readonly stdout: { readonly sha256: string };
+  readonly stdout: { readonly sha256: string; readonly file?: { readonly sha256: string } };
   readonly files: readonly { readonly name: string; readonly sha256: string }[];
 }
 
@@ -75,49 +84,80 @@ export const resultsAmong = (files: Iterable<readonly [string, Buffer]>): Map<st
   return results;
 };
 
-export const resultsBelow = (directory: string): Map<string, Buffer> => {
-  const root = join(directory, 'out/results');
+export const resultsBelow = (directory: string, folder = 'results'): Map<string, Buffer> => {
+  const root = join(directory, 'out', folder);
   if (!existsSync(root)) return new Map();
   const paths = readdirSync(root, { recursive: true, encoding: 'utf8' });
   return resultsAmong(
     paths
       .filter((path) => /\.jsonl?$/.test(path))
-      .map((path) => [`out/results/${path}`, readFileSync(join(root, path))]),
+      .map((path) => [`out/${folder}/${path}`, readFileSync(join(root, path))]),
   );
 };
 
-const wrongResults = (job: Job, found: ReadonlyMap<string, Buffer>): string[] => {
+/** Contents that a record names and that are missing, or are not what their names say. */
+const wrongContents = (directory: string, { name, stdout, files }: Shown): string[] =>
+  [...files, ...(stdout.file === undefined ? [] : [stdout.file])].flatMap(({ sha256: id }) => {
+    const path = join(directory, 'out/files', id.slice(0, 2), id);
+    const isWhole = existsSync(path) && sha256(readFileSync(path)) === id;
+    return isWhole ? [] : [`${labelOf(name)} names a content that is not whole`];
+  });
+
+const wrongRecords = (job: Job, directory: string, status: 'done' | 'failed'): string[] => {
   const faults: string[] = [];
   const seen = new Map<string, number>();
-  for (const [path, bytes] of found) {
+  const folder = status === 'done' ? 'results' : 'failures';
+  for (const [path, bytes] of resultsBelow(directory, folder)) {
     const shown = shownIn(bytes);
     if (shown === null) {
       faults.push(`${path} is no result: ${bytes.length} bytes`);
       continue;
     }
     const label = labelOf(shown.name);
+    const ending = endingOf(label, job.word);
+    // A line of an earlier run stays; wrongReadings shows whether it still counts.
+    if (hasTables(job) && ending.status !== status) continue;
     seen.set(label, (seen.get(label) ?? 0) + 1);
-    if (shown.stdout.sha256 !== sha256(outputOf(label, job.word)))
-      faults.push(`${label} has another output`);
+    if (shown.stdout.sha256 !== sha256(ending.output)) faults.push(`${label} has another output`);
     const names = shown.files.map(({ name }) => name).toSorted();
     if (names.join() !== filesOf(label).join())
       faults.push(`${label} has the files ${names.join()}`);
+    faults.push(...wrongContents(directory, shown));
   }
   for (const label of itemsOf(job)) {
-    const wanted = outputOf(label, job.word) === '' ? 0 : 1;
+    const ending = endingOf(label, job.word);
+    if (hasTables(job) && ending.output === '') continue;
+    const wanted = ending.status === status && ending.output !== '' ? 1 : 0;
     const count = seen.get(label) ?? 0;
-    if (count !== wanted) faults.push(`${label} has ${count} results instead of ${wanted}`);
+    if (count !== wanted) faults.push(`${label} has ${count} ${folder} instead of ${wanted}`);
   }
   return faults;
 };
 
-const wrongReadings = async (job: Job, output: string): Promise<string[]> => {
+const readingsOf = async (output: string): Promise<string[]> => {
   const read: string[] = [];
-  for await (const { name, status } of readResults({ output }))
-    read.push(`${labelOf(name)} ${status}`);
-  const expected = itemsOf(job).map((label) => `${label} done`);
-  const [is, shall] = [read.toSorted().join(), expected.toSorted().join()];
-  return is === shall ? [] : [`readResults gives ${is}`];
+  for await (const { name, status, stdoutBytes } of readResults({ output }))
+    read.push(`${labelOf(name)} ${status} ${stdoutBytes}`);
+  return read.toSorted();
+};
+
+/** With the ledger each item is listed. Without it, those that have printed nothing may be left out. */
+const wrongReadings = async (job: Job, output: string): Promise<string[]> => {
+  const expected = itemsOf(job)
+    .map((label) => ({ label, ...endingOf(label, job.word) }))
+    .map(({ label, status, output: text }) => `${label} ${status} ${text.length}`)
+    .toSorted();
+  const read = await readingsOf(output);
+  if (read.join() !== expected.join()) return [`readResults gives ${read.join()}`];
+  const [ledger, aside] = [join(output, '.flockstep'), join(output, '../aside')];
+  renameSync(ledger, aside);
+  const alone = await readingsOf(output).finally(() => renameSync(aside, ledger));
+  return [
+    ...alone.filter((each) => !expected.includes(each)).map((each) => `gives ${each}`),
+    ...expected
+      .filter((each) => !each.endsWith(' 0') && !alone.includes(each))
+      .map((each) => `lacks ${each}`),
+  ].map((fault) => `without .flockstep readResults ${fault}`);
 };
 
 const LINES_TOLD = 4;
@@ -134,8 +174,12 @@ export const lastOf = (stderr: string): string =>
 const wrongStatus = (job: Job, stdout: string, stderr: string): string[] => {
   const items = itemsOf(job).length;
   const found = /"items":(\{[^}]*\})/.exec(stdout)?.[1] ?? stderr.trim();
-  const isRight = found.includes(`"items":${items},`) && found.includes(`"done":${items},`);
-  return isRight && stdout.includes('"state":"done"') ? [] : [`status tells ${found}`];
+  const failed = failedOf(job).length;
+  const isRight =
+    found.includes(`"items":${items},`) && found.includes(`"done":${items - failed},`);
+  const isOver =
+    failed > 0 ? found.includes(`"failed":${failed}`) : stdout.includes('"state":"done"');
+  return isRight && isOver ? [] : [`status tells ${found}`];
 };
 
 const wrongPromises = (
@@ -172,11 +216,15 @@ export const faultsIn = async (
     runProgram({ words: [process.execPath, main, ...words], cwd: directory, timeoutMs: RESUME_MS });
   const ran = linesIn(readFileSync(join(directory, 'ran'), 'utf8').slice(before.ran.length));
   const results = resultsBelow(directory);
-  const verified = await look('verify', 'out/.flockstep', '--output', 'out');
+  const verify = () => look('verify', 'out/.flockstep', '--output', 'out');
+  const damage = await repair(directory, verify);
+  const verified = await verify();
   const status = await look('status', 'out/.flockstep', '--json');
   return [
     ...wrongPromises(job, before, { ran, results }),
-    ...wrongResults(job, results),
+    ...damage,
+    ...wrongRecords(job, directory, 'done'),
+    ...wrongRecords(job, directory, 'failed'),
     ...(await wrongReadings(job, join(directory, 'out'))),
     ...(verified.status === 0 ? [] : [`verify: ${lastOf(verified.stderr)}`]),
     ...wrongStatus(job, status.stdout, status.stderr),
@@ -202,7 +250,7 @@ export const judge = async (job: Job, crash: Crash, directory: string): Promise<
       ],
       ...{ cwd: directory, timeoutMs: RESUME_MS },
     });
-    return resumed.status === 0
+    return resumed.status === (failedOf(job).length > 0 ? 1 : 0)
       ? await faultsIn(job, crash, directory)
       : [`the resumed job ended with ${resumed.status}: ${lastOf(resumed.stderr)}`];
   } catch (error) {

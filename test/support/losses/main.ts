@@ -1,11 +1,12 @@
 /**
  * Crashes of small jobs at each of their file calls: killed, and with the loss of what was not synced.
  *
- *   node dist/test/support/losses/main.js [--job one,two,again,table,client] [--sample N] [--seed 1]
- *     [--loss kill,power,some] [--mutant NAME] [--until-failure]
+ *   node dist/test/support/losses/main.js [--job NAME,…] [--sample N] [--seed 1] [--loss kill,power,some]
+ *     [--fail-sync all|STEP,…] [--mutant NAME] [--until-failure]
  *   node dist/test/support/losses/main.js --record FILE [--case CALLS:LOSS]
  *
  * Without --sample each crash is tried. --mutant breaks the program that is recorded (test/support/mutants.ts).
+ * --fail-sync records each job once for each step (jobs.ts), with an fsync of that step failing.
  * --record tries a recording again, which a failure has left: it prints the command. LOSS: kill, power, or
  * the seed of what is lost. Exit status: 1 when something was lost.
  */
@@ -13,8 +14,8 @@ import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { MUTANT_VARIABLE } from '../mutants.ts';
 import type { Loss } from './disk.ts';
-import { jobs } from './jobs.ts';
-import { openRecording, recordJob, type Recording } from './record.ts';
+import { FAILING_SYNCS, jobs, type Job } from './jobs.ts';
+import { hasFailedSync, openRecording, recordJob, type Recording } from './record.ts';
 import { LOSSES, caseAt, casesOf, sampleOf, strike, type Case } from './sweep.ts';
 
 const { values } = parseArgs({
@@ -24,6 +25,7 @@ const { values } = parseArgs({
     seed: { type: 'string', default: '1' },
     loss: { type: 'string', default: 'kill,power,some' },
     mutant: { type: 'string' },
+    'fail-sync': { type: 'string' },
     record: { type: 'string' },
     case: { type: 'string' },
     'until-failure': { type: 'boolean', default: false },
@@ -71,8 +73,21 @@ const sweep = async (recording: Recording): Promise<void> => {
   console.log(`job ${job.name}: ${failures.length} of ${done} lost something`);
 };
 
+const steps =
+  values['fail-sync'] === 'all' ? Object.keys(FAILING_SYNCS) : values['fail-sync']?.split(',');
+
+const sweepJob = async (job: Job): Promise<void> => {
+  if (steps === undefined) return sweep(await recordJob(job, { environment }));
+  for (const failingSync of steps) {
+    const recording = await recordJob(job, { environment, failingSync });
+    const isMet = hasFailedSync(recording);
+    console.log(`failing sync ${failingSync}${isMet ? '' : `: job ${job.name} has no such step`}`);
+    if (isMet) await sweep(recording);
+  }
+};
+
 if (values.record === undefined)
   for (const job of jobs.filter(({ name }) => values.job.split(',').includes(name)))
-    await sweep(await recordJob(job, environment));
+    await sweepJob(job);
 else await sweep(openRecording(values.record));
 process.exitCode = failed === 0 ? 0 : 1;

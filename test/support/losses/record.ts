@@ -14,9 +14,10 @@ import {
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';
+import { buildShim } from '../../../src/testing/index.ts';
 import { Disk, linesOf, type Tree } from './disk.ts';
-import { jobs, layOut, type Job } from './jobs.ts';
-import { actsOf, tracer, type Act } from './trace.ts';
+import { FAILING_SYNCS, failedOf, jobs, layOut, type Job } from './jobs.ts';
+import { SHIM_RULES, actsOf, tracer, type Act } from './trace.ts';
 
 export interface Recording {
   readonly job: Job;
@@ -121,9 +122,15 @@ const RECORD_MS = 120_000;
 const quoted = (words: readonly string[]): string =>
   words.map((word) => `'${word.replaceAll("'", `'\\''`)}'`).join(' ');
 
+export interface Conditions {
+  readonly environment?: Readonly<Record<string, string>>;
+  /** A key of FAILING_SYNCS. */
+  readonly failingSync?: string;
+}
+
 export const recordJob = async (
   job: Job,
-  environment: Readonly<Record<string, string>> = {},
+  { environment: given = {}, failingSync }: Conditions = {},
 ): Promise<Recording> => {
   // On a real disk, if there is one: how things become durable may depend on the file system.
   const scratch = realpathSync(makeScratch([tmpdir()]));
@@ -132,8 +139,15 @@ export const recordJob = async (
   try {
     mkdirSync(root);
     layOut(job, root);
+    if (failingSync !== undefined && !(failingSync in FAILING_SYNCS))
+      throw new Error(`there is no step ${failingSync}`);
+    const rule = `fsync fail EIO ${FAILING_SYNCS[failingSync ?? '']} cli/main.js`;
+    const shim =
+      failingSync === undefined ? {} : buildShim(scratch).alone(join(root, SHIM_RULES), [rule]);
+    const environment = { ...given, ...shim };
+    const allowed = failedOf(job).length > 0 ? '[ $? = 1 ]' : 'exit';
     const lines = job.runs.map(
-      (words) => `${quoted([process.execPath, ...words])} >report 2>words || exit`,
+      (words) => `${quoted([process.execPath, ...words])} >report 2>words || ${allowed} || exit`,
     );
     const ended = await runProgram({
       words: [...tracer(log), 'sh', '-c', lines.join('\n')],
@@ -151,6 +165,9 @@ export const recordJob = async (
     rmSync(scratch, { recursive: true, force: true });
   }
 };
+
+export const hasFailedSync = ({ acts }: Recording): boolean =>
+  acts.some(({ changes }) => changes.some(({ kind }) => kind === 'failed-sync'));
 
 export const keepRecording = ({ job, kept }: Recording, path: string): void => {
   mkdirSync(dirname(path), { recursive: true });

@@ -74,14 +74,14 @@ function* momentsOf(recording: Recording): Generator<Moment> {
     if (index <= runs) spoken = textAt(disk, 'words').length;
     if (index < Math.max(begins, runs - CLAIM_CALLS)) continue;
     const visible = [...resultsIn(disk.tree('out', 'kill'))].filter(
-      ([path, bytes]) => before.get(path) !== bytes,
+      ([path, bytes]) => before.get(path)?.equals(bytes) !== true,
     );
     const report = index > runs ? textAt(disk, 'report') : '';
     const told: Told = {
       items: new Set(textAt(disk, 'told').split('\n').slice(0, -1).map(labelOf)),
       results: new Map(visible),
       count: countIn(textAt(disk, 'words').slice(spoken), report),
-      isOver: report.includes('"exitCode":0'),
+      isOver: /"exitCode":[01]\b/.test(report),
     };
     const ran = textAt(disk, 'ran');
     const crash = (loss: Loss): Crash => ({ left: disk.tree('out', loss), ran, told });

@@ -31,7 +31,8 @@ export type Change =
   | { readonly kind: 'chmod'; readonly path: string; readonly mode: number }
   | { readonly kind: 'rename' | 'link'; readonly path: string; readonly target: string }
   | { readonly kind: 'unlink' | 'rmdir' | 'sync'; readonly path: string }
-  | { readonly kind: 'syncfs' };
+  /** The fault shim has answered an fsync with an error. */
+  | { readonly kind: 'failed-sync'; readonly path: string };
 
 export interface Act {
   /** Acts that had ended when this call began. */
@@ -202,13 +203,20 @@ const changesOf = (
     case 'fsync':
     case 'fdatasync':
       return [{ kind: 'sync', path: descriptor }];
-    case 'sync':
-    case 'syncfs':
-      return [{ kind: 'syncfs' }];
     default:
       throw new Error(`a changing call that is not understood: ${call}`);
   }
 };
+
+/** The rules of the fault shim, in the recorded directory, so that its notes are traced in their order. */
+export const SHIM_RULES = 'rules';
+
+const failedSyncsIn = (changes: readonly Change[], root: string): Change[] =>
+  changes.flatMap((change): Change[] => {
+    if (change.kind !== 'write' || change.path !== `${SHIM_RULES}.struck`) return [];
+    const path = change.bytes.toString().trim().replace(`fsync fail ${root}/`, '');
+    return [{ kind: 'failed-sync', path }];
+  });
 
 const LINE = /^(\d+) +(?:<\.\.\. (\w+) resumed>|(\w+)\()/;
 const UNFINISHED = ' <unfinished ...>';
@@ -244,7 +252,6 @@ export const actsOf = (log: string, root: string): Act[] => {
     // Pipes, sockets and terminals are no files.
     if (/^p?writev?/.test(call) && !inside((words[0]?.path ?? '').replace(DELETED, ''))) continue;
     const changes = changesOf({ call, words, result: about }, root).flatMap((change): Change[] => {
-      if (change.kind === 'syncfs') return [change];
       if ('target' in change) {
         if (inside(change.path) !== inside(change.target))
           throw new Error(`${call} across the border: ${change.path} ${change.target}`);
@@ -254,6 +261,7 @@ export const actsOf = (log: string, root: string): Act[] => {
       return inside(change.path) ? [{ ...change, path: local(change.path) }] : [];
     });
     if (changes.length === 0) continue;
+    changes.unshift(...failedSyncsIn(changes, root));
     const [{ kind, ...what }] = changes as [Change];
     const names = [('path' in what ? what.path : '') || '.', 'target' in what ? what.target : ''];
     acts.push({
