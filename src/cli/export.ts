@@ -71,6 +71,13 @@ const readNote = (root: string): Map<string, Written> => {
   return written;
 };
 
+/** By the path of a `stdout` file: the items that were written to its directory, such as contents of one file. */
+const byFolder = (written: Iterable<Written>): Map<string | undefined, Written[]> => {
+  const found = new Map<string | undefined, Written[]>();
+  for (const each of written) found.set(each.paths[0], [...(found.get(each.paths[0]) ?? []), each]);
+  return found;
+};
+
 const contentOf = (output: string, stream: Result['stdout'] | Result['stderr']): Content =>
   stream.file === undefined
     ? {
@@ -159,6 +166,7 @@ export const exportResults = async (
   // Without a note the directory would be refused when this is run again after a failure.
   if (written.size === 0) await tree.put(NOTE, { bytes: Buffer.alloc(0) });
   const names = new ExportNames(all);
+  const occupants = byFolder(written.values());
   const silent = new Map<string, string>();
   const fresh: Written[] = [];
   let cut = 0;
@@ -168,7 +176,8 @@ export const exportResults = async (
     const before = written.get(item);
     const folder = names.folderOf(item);
     const of = attemptOf(result);
-    const isCurrent = before?.of === of && before.paths[0] === `${folder}/stdout`;
+    const [only, ...others] = occupants.get(`${folder}/stdout`) ?? [];
+    const isCurrent = before?.of === of && before === only && others.length === 0;
     if (isCurrent && before.paths.every((each) => tree.has(each))) return;
     const record = records.of(result);
     // It is being replaced, or somebody has removed it.
@@ -198,10 +207,13 @@ export const exportResults = async (
   await writeErrorsFromLogs(dir, tree, silent);
   // Only now, because removing a file removes empty directories, which a write under way may need.
   const current = new Set(fresh.flatMap(({ paths }) => paths));
-  for (const each of fresh) {
-    for (const old of written.get(each.item)?.paths ?? []) if (!current.has(old)) tree.remove(old);
-    written.set(each.item, each);
-  }
+  for (const each of fresh)
+    for (const old of [written.get(each.item), ...(occupants.get(each.paths[0]) ?? [])]) {
+      if (old === undefined) continue;
+      for (const path of old.paths) if (!current.has(path)) tree.remove(path);
+      written.delete(old.item);
+    }
+  for (const each of fresh) written.set(each.item, each);
   const lines = [...written.values()].map((each) => `${JSON.stringify(each)}\n`);
   await tree.put(NOTE, { bytes: Buffer.from(lines.join('')) });
   const more = cut === 0 ? '' : `; ${plural(cut, 'output')} had been cut (--max-output keeps more)`;

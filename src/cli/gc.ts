@@ -64,9 +64,13 @@ const statesOf = async (
   return readLedger({ epoch, shards }, ports);
 };
 
+/** Also those that are set aside, because a later run may name them again. */
 const openItems = (states: readonly ShardState[]): number => {
   const { pending, leased, committing } = countsOf(states);
-  return pending + leased + committing;
+  const setAside = states.flatMap(({ setAside: keys, items }) =>
+    [...keys].filter((item) => items.get(item)?.phase === 'pending'),
+  );
+  return pending + leased + committing + setAside.length;
 };
 
 /** Stages of attempts whose result nobody can still have to publish. */

@@ -7,7 +7,7 @@ import { printable } from '../observe/text.ts';
 import type { Status } from '../protocol/generated/status.ts';
 import { wasCutShort } from '../protocol/homes.ts';
 import { layout } from '../protocol/layout.ts';
-import { countsOf, type LedgerCounts } from '../protocol/ledger-summary.ts';
+import { countsOf, publicCounts, type LedgerCounts } from '../protocol/ledger-summary.ts';
 import { ABORT, type Frame, type Overview } from '../protocol/records.ts';
 import { newestEvidence } from '../runtime/evidence.ts';
 import { lookAtRecord } from '../runtime/records.ts';
@@ -106,7 +106,9 @@ const statusOf = (
     state,
     ...{ epoch: view.epoch, run: view.run, view: view.view },
     watchedSeconds: seconds(watchedMs),
-    ...{ masters, items, ...about },
+    masters,
+    items: publicCounts(items),
+    ...about,
   };
 };
 

@@ -15,7 +15,7 @@ import { LatestEndings } from '../runtime/endings.ts';
 import { isSelected } from '../protocol/selection.ts';
 import { readJob } from '../runtime/job.ts';
 import { readLedger } from '../runtime/ledger-reader.ts';
-import { readResults } from '../results.ts';
+import { readResults, type ItemResult } from '../results.ts';
 import { extractLatest, extractLog, type LogEntry } from '../workers/log.ts';
 import {
   findAmong,
@@ -220,12 +220,13 @@ const askedFailures = (job: Job): Asked => {
   );
   const tokens = new Map(failed.map(({ item, state }) => [item, state.grants]));
   const [first] = failed;
+  const isAnySetAside = job.states?.some(({ setAside }) => setAside.size > 0) === true;
   const why = first === undefined ? '' : `${first.state.name ?? first.item}: ${first.state.reason}`;
   return {
     entries: extractLatest(job, tokens, FAILURES_SHOWN),
     nothing:
       first === undefined
-        ? 'no item has failed'
+        ? `no item has failed${isAnySetAside ? ' among the inputs of the last run' : ''}`
         : `nothing was run on what has failed: ${printable(why)}`,
     remark:
       failed.length > FAILURES_SHOWN
@@ -240,16 +241,16 @@ const findByResult = async (
   query: string,
 ): Promise<readonly FoundItem<Sought>[]> => {
   if (output === null) return [];
-  const known: [string, Sought & { readonly isCurrent: boolean }][] = [];
+  const known: [string, Sought & Pick<ItemResult, 'current' | 'superseded'>][] = [];
   const options = { output, dir: directory, lastLines: false, unfinished: true };
-  for await (const { item, name, origin, content, parameters, current } of readResults(options))
-    known.push([
-      item,
-      { name, ...(origin === null ? {} : { origin }), content, parameters, isCurrent: current },
-    ]);
+  for await (const { item, origin, ...result } of readResults(options))
+    known.push([item, { ...result, ...(origin === null ? {} : { origin }) }]);
   const found = findAmong(known, query);
-  const current = found.filter(({ state }) => state.isCurrent);
-  return current.length > 0 ? current : found;
+  const preferred = [
+    found.filter(({ state }) => state.current),
+    found.filter(({ state }) => !state.superseded),
+  ];
+  return preferred.find(({ length }) => length > 0) ?? found;
 };
 
 const askedItem = async (job: Job, query: string): Promise<Asked> => {

@@ -109,10 +109,8 @@ export const report = async (parsed: Parsed): Promise<number> => {
   const read: ItemResult[] = [];
   const options = { output, unfinished: true, ...(dir === null ? {} : { dir }) };
   for await (const result of readResults(options)) read.push(result);
-  // An open item that is set aside does not wait for anything.
-  const results = latestOfEach(read).filter(
-    ({ current, status }) => current || status !== 'waiting',
-  );
+  // Items that are set aside are left out, as in the counts of the run and of `status`.
+  const results = latestOfEach(read).filter(({ current, status }) => current || status === 'done');
   const told = dir === null ? NOTHING_TOLD : await toldBy(dir, results);
   const data = reportData({ ...told, madeAt: Date.now(), place: output, results });
   const text = pageOf(readFileSync(PAGE, 'utf8'), data);

@@ -13,10 +13,11 @@ import { itemWord, printable } from '../observe/words.ts';
 import type { Note } from '../protocol/generated/note.ts';
 import { wasCutShort } from '../protocol/homes.ts';
 import { layout } from '../protocol/layout.ts';
-import { countsOf } from '../protocol/ledger-summary.ts';
+import { countsOf, publicCounts } from '../protocol/ledger-summary.ts';
 import { RECORD_BYTES_MAX } from '../protocol/limits.ts';
 import { ABORT, type View } from '../protocol/records.ts';
 import type { ItemSeen, JobSeen, NoteSeen, SpaceSeen, WhySeen } from '../protocol/why-rules.ts';
+import { lastSelection } from '../runtime/selections.ts';
 import { auditEvidence } from '../runtime/evidence.ts';
 import { latestView } from '../runtime/gc.ts';
 import type { LeaseSurvey } from '../runtime/leases.ts';
@@ -147,6 +148,7 @@ const jobSeen = async (ports: Looker, view: View, doing: Doing): Promise<JobSeen
   const begun = [...logs.notes.values()].flat().filter(({ kind }) => kind === 'begins');
   const work = watched.registers[0]?.frame?.work ?? null;
   const durations = [...logs.commands.values()].flatMap((commands) => commands.durations);
+  const { isIncomplete } = await lastSelection(directory, epoch);
   doing(`reading the evidence in ${directory.hostPath(layout.evidences(epoch))}`);
   return {
     masters: mastersSeen(
@@ -154,10 +156,10 @@ const jobSeen = async (ports: Looker, view: View, doing: Doing): Promise<JobSeen
       { view, watched },
       { held, lastFailure: (each) => logs.commands.get(each)?.lastFailure ?? '' },
     ),
-    items: survey === null ? null : countsOf(survey.states),
+    items: survey === null ? null : publicCounts(countsOf(survey.states)),
     isImporting: !(work?.all?.imported ?? work?.imported ?? false),
     isWatching: begun.some(({ isWatching }) => isWatching === true),
-    isCutShort: wasCutShort(watched.registers[0]?.frame ?? null),
+    isCutShort: isIncomplete || wasCutShort(watched.registers[0]?.frame ?? null),
     memberTtlMs: begun.at(-1)?.memberTtlMs ?? null,
     recent: watched.overview?.recent ?? null,
     running: runningSeen(view, logs, survey),

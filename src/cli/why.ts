@@ -7,6 +7,7 @@ import { writeSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { invariant } from '../assert.ts';
 import { FlockstepError, isFlockstepError, knownCode, messageOf } from '../errors.ts';
+import { withinSelection } from '../observe/selection-text.ts';
 import { printable, wrap } from '../observe/text.ts';
 import { sayCause, type AdvisedPlace } from '../observe/why.ts';
 import { isWhy, whyWhy, type Why } from '../protocol/generated/why.ts';
@@ -143,7 +144,8 @@ const hangingRecord = (what: string): Why => ({
 const paragraph = (text: string, indent: string): string[] =>
   wrap(text, COLUMNS - indent.length).map((line) => `${indent}${line}`);
 
-const wordsOf = ({ causes, items, readMs }: Why): string => {
+const wordsOf = ({ causes, items: counts, readMs }: Why): string => {
+  const items = counts === null ? null : withinSelection(counts);
   const [main, ...others] = causes;
   const figures = [
     ...(items === null

@@ -89,11 +89,13 @@ const changedLine = ({
   finished,
   before,
   edited = [],
+  commands = 1,
 }: Extract<MasterEvent, { kind: 'command-changed' }>): string => {
   const keep = `${plural(finished, 'finished item')} ${finished === 1 ? 'keeps its result' : 'keep their results'}`;
+  const several = commands > 1 ? `${commands} commands, the latest ` : '';
   const change =
     edited.length === 0
-      ? `the command has changed: ${keep} of ${JSON.stringify(printable(before.slice(0, COMMAND_SHOWN)))}`
+      ? `the command has changed: ${keep} of ${several}${JSON.stringify(printable(before.slice(0, COMMAND_SHOWN)))}`
       : `${printable(edited.join(', '))} ${edited.length === 1 ? 'has' : 'have'} changed: ${keep} from before the change`;
   return `${change}; --rerun changed runs them again`;
 };

@@ -9,7 +9,7 @@ export const outsideLines = ({
   ...(setAside === 0
     ? []
     : [`set aside: ${plural(setAside, 'open or failed item')} that the inputs no longer name`]),
-  ...(earlier === 0 ? [] : [`kept: ${plural(earlier, 'result')} of earlier inputs`]),
+  ...(earlier === 0 ? [] : [`kept: ${plural(earlier, 'result')} of earlier inputs or contents`]),
 ];
 
 /** The counts that people are shown: those of the selection alone. */

@@ -212,7 +212,8 @@ export const prepare = (
     return { ok: false, view: writer.view, evicted: true };
   const operations: Operation[] = [];
   const outcomes: Outcome[] = [];
-  let fenced = false;
+  // A writer whose state lacks the new selection must write, or it would ask for the old pending items for ever.
+  let fenced = draft.selection > state.selection;
   let room = REQUEST_OPERATIONS_MAX;
   let roomBytes = REQUEST_BYTES_MAX;
   for (const request of requests) {

@@ -19,6 +19,9 @@ export interface LedgerCounts {
   readonly failedBefore?: number;
 }
 
+/** Without the count that only the masters need. */
+export const publicCounts = ({ failedBefore: _, ...counts }: LedgerCounts): LedgerCounts => counts;
+
 type SelectionCounts = Pick<LedgerCounts, 'setAside' | 'earlier' | 'failedBefore'>;
 
 /** Leaves out the counts that are zero, because a register has little room. */
@@ -48,7 +51,8 @@ export const countsOf = (states: readonly ShardState[]): LedgerCounts => {
 export const changedIn = (
   states: readonly ShardState[],
   { changes }: JobRound,
-): (CommandChange & { readonly finished: number }) | null => {
+): (CommandChange & { readonly finished: number; readonly commands: number }) | null => {
+  const commands = new Set<string | undefined>();
   let finished = 0;
   let latest = 0;
   for (const { items, selection } of states)
@@ -57,10 +61,11 @@ export const changedIn = (
       const isFinished = phase === 'done' || phase === 'committing' || phase === 'failed';
       if (!isFinished || !changes.has(round) || !isSelected(state, selection)) continue;
       finished += 1;
+      commands.add(changes.get(round)?.before);
       latest = Math.max(latest, round);
     }
   const change = changes.get(latest);
-  return change === undefined ? null : { ...change, finished };
+  return change === undefined ? null : { ...change, finished, commands: commands.size };
 };
 
 /** Least place among the inputs (parameter "#") of an item that is not done or failed; Infinity: there is none. */

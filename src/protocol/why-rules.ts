@@ -317,8 +317,8 @@ export const causesOf = (seen: WhySeen): readonly Cause[] => {
   if (masters.some(({ isAlive }) => isAlive)) return [...first, ...causesAtWork(seen, job)];
   const isOver = items !== null && leftOf(items) === 0 && !job.isCutShort;
   if (isOver && arrivals(seen).length === 0)
-    return [{ kind: 'finished', done: items.done, failed: items.failed }];
+    return [{ kind: 'finished', done: items.done - (items.earlier ?? 0), failed: items.failed }];
   const asleep = silentMasters(job).filter(({ kind }) => kind !== 'dead-master');
   if (first.length > 0) return [...first, ...asleep];
-  return [...asleep, nobody(job, items === null ? 0 : leftOf(items))];
+  return [...asleep, nobody(job, items === null ? 0 : items.pending + items.leased)];
 };

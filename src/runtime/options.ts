@@ -188,6 +188,8 @@ export type MasterEvent =
       readonly before: string;
       /** Programs that were edited, where the words of the command are the same. */
       readonly edited?: readonly string[];
+      /** How many different commands these items ran with; `before` is the latest. */
+      readonly commands?: number;
     }
   | {
       readonly kind: 'progress';

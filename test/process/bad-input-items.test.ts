@@ -108,9 +108,9 @@ test('an input that is changed or removed before its turn is never worked on as 
   const done = ground.executions().filter((line) => line.startsWith('input'));
   assert.deepEqual(done.slice(1), ['input changed'], 'as it was it is not worked on');
   const again = await flockstep(t, run).ended;
-  assert.equal(again.status, 1, again.stderr);
-  assert.deepEqual([reportIn(again).items, reportIn(again).attempts], [3, 0]);
-  assert.match(again.stderr, /2\.txt: .*does not exist/);
+  assert.equal(again.status, 0, again.stderr);
+  const { items, attempts, setAside } = reportIn(again);
+  assert.deepEqual([items, attempts, setAside], [2, 0, 1], 'the removed input is set aside');
 });
 
 test('a list with missing, repeated and odd paths', async (t) => {

@@ -54,6 +54,7 @@ test('every file that a job leaves is known, and holds', async (context) => {
     'result',
     'roster record',
     'round of a job',
+    'sources of a job',
     'transaction',
     'view',
   ]);

@@ -83,6 +83,9 @@ test('I8: readResults tells how each item ended, while the job runs and after it
         ...{ item: sha256(inputs[name] ?? ''), content: sha256(inputs[name] ?? ''), name },
         ...{ status: 'done', exitStatus: 0, signal: null, timedOut: false, finding: null },
         ...{ attempts: isFailed ? 2 : 1, host: hostname(), stdoutBytes: 0 },
+        origin: `in/${name}`,
+        current: true,
+        superseded: false,
         ...Object.fromEntries(
           Object.entries(expected[name] ?? {}).filter(([key]) => key !== 'reason'),
         ),

@@ -1,6 +1,6 @@
 /** A second run starts commands only on the items that its own command line names. */
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { reportIn } from './cli-helpers.ts';
 import { COMMAND, outcomeOf, Project } from './second-run-helpers.ts';
@@ -16,6 +16,8 @@ test('files that are excluded after a stop do not run, and come back when they a
   const narrowed = await project.run('--input in --exclude *.raw --masters 2');
   assert.deepEqual(outcomeOf(narrowed), [0, 'in/b']);
   assert.match(narrowed.stderr, /all 2 items done.*\n +set aside: 2 open or failed items/);
+  const retired = await project.start(['gc', '--retire', '--yes']).ended;
+  assert.match(retired.stderr, /has 2 items left/);
   assert.deepEqual(outcomeOf(await project.run('--input in')), [0, 'in/x.raw', 'in/y.raw']);
 });
 
@@ -43,6 +45,10 @@ test('a failure counts only while its input is named', async (t) => {
   const back = await project.run('--input in --max-failures 1');
   assert.deepEqual(outcomeOf(back), [1, 'in/c'], 'an old failure does not count against the limit');
   assert.deepEqual(outcomeOf(await project.run('--input empty')), [0]);
+  for (const command of ['why', 'status', 'leases', 'verify', 'gc']) {
+    const { status, stderr } = await project.start([command, '--json']).ended;
+    assert.equal(status, 0, `${command}: ${stderr}`);
+  }
   assert.deepEqual(await project.results('input', '--current'), []);
 });
 
@@ -51,13 +57,23 @@ test('the result of a file is that of its present content, also of an older one 
   const ran: number[] = [];
   for (const content of ['one', 'two', 'one']) {
     project.write({ 'in/a': content });
-    ran.push((await project.run('--input in')).ran.length);
+    const leaves = [
+      '--',
+      'sh',
+      '-c',
+      './work.sh "$1" && touch "$2/$(cat "$1")"',
+      'sh',
+      '{}',
+      '{out}',
+    ];
+    ran.push((await project.run('--input in', leaves)).ran.length);
+    await project.start(['results', '--export', 'tree']).ended;
   }
   assert.deepEqual(ran, [1, 1, 0]);
-  await project.start(['results', '--export', 'tree']).ended;
+  assert.deepEqual(readdirSync(project.at('tree/a')), ['one', 'stderr', 'stdout']);
   assert.equal(readFileSync(project.at('tree/a/stdout'), 'utf8'), 'one');
-  assert.match((await project.start(['logs', 'a']).ended).stdout, /^one$/m);
   await project.run('--input more');
+  assert.match((await project.start(['logs', 'a']).ended).stdout, /^one$/m);
   assert.deepEqual(await project.results('input,last,current'), ['a one no', 'b other yes']);
 });
 

@@ -4,6 +4,7 @@ import { test } from 'node:test';
 import type { Operation } from '../../src/protocol/lease.ts';
 import { applyTransaction, emptyShard, type ShardState } from '../../src/protocol/ledger.ts';
 import { checkState } from '../../src/protocol/ledger-invariants.ts';
+import { prepare } from '../../src/protocol/ledger-requests.ts';
 import { countsOf } from '../../src/protocol/ledger-summary.ts';
 import { TRANSACTION, type Transaction } from '../../src/protocol/records.ts';
 import { continuesRound, jobRoundOf, roundRequest } from '../../src/protocol/rounds.ts';
@@ -88,6 +89,17 @@ test('P-162: a new selection holds no item, and an item outside it cannot be cla
   const counts = { items: 3, done: 1, failed: 1, pending: 1, failedBefore: 1, setAside: 1 };
   assert.deepEqual(countsOf([state]), { ...none, ...counts });
   assert.equal(write(state, 2, [claim(PENDING)]), '');
+});
+
+test('a claim on a state that lacks the new selection writes that selection, and grants nothing', () => {
+  const incarnation = incarnationOf(2);
+  const writer = { incarnation, view: 2, members: [incarnation], selection: 2 };
+  const prepared = prepare(afterFirstRun(), writer, [{ kind: 'claim', count: 1 }]);
+  assert.deepEqual(prepared, {
+    ok: true,
+    operations: [{ kind: 'view', members: [incarnation], lone: true, selection: 2 }],
+    outcomes: [{ kind: 'claim', leases: [] }],
+  });
 });
 
 test('a snapshot keeps the selection as it was when the picture was taken', () => {

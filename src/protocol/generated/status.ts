@@ -78,10 +78,6 @@ setAside?: number
  * Items among the done and committing ones that are outside the selection.
  */
 earlier?: number
-/**
- * Failed items that an earlier run left and that the selection has named again.
- */
-failedBefore?: number
 }
 /**
  * Not all inputs have been listed: the job may have more items than are counted.
@@ -129,7 +125,7 @@ text: string
 })
 }
 
-const schema31 = {"$schema":"https://json-schema.org/draft/2020-12/schema","$id":"flockstep-status-v1","title":"Status","description":"What `flockstep status --json` prints.","type":"object","additionalProperties":false,"required":["schema","exitCode","state","epoch","run","view","watchedSeconds","masters","items","proof","abort"],"properties":{"schema":{"const":"flockstep-status-v1","type":"string"},"exitCode":{"type":"integer","minimum":0,"maximum":255},"state":{"type":"string","enum":["running","done","failed","resumable"],"description":"running: some master of the latest view gives signs of life. Of the others, done: nothing is left; failed: the job was ended by a failure; resumable: work is left, and nobody does it."},"epoch":{"type":"string","pattern":"^[0-9a-f]{64}$"},"run":{"type":"string","pattern":"^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$"},"view":{"type":"integer","minimum":1,"maximum":9007199254740991},"watchedSeconds":{"type":"number","minimum":0,"description":"How long signs of life were waited for."},"masters":{"type":"array","maxItems":1024,"description":"Of the latest view, by rank.","items":{"type":"object","additionalProperties":false,"required":["rank","host","pid","incarnation","lifecycle","alive","held"],"properties":{"rank":{"type":"integer","minimum":0,"maximum":65535},"host":{"type":"string","pattern":"^[^\\u0000]{0,1024}$"},"pid":{"type":"integer","minimum":0,"maximum":9007199254740991},"incarnation":{"type":"string","pattern":"^[0-9a-f]{32}$"},"lifecycle":{"anyOf":[{"type":"null"},{"type":"string","pattern":"^[a-z]{1,32}$"}],"description":"What its register said last; null without a register."},"alive":{"type":"boolean","description":"It gives signs of life: its register was seen to change, or was written of late."},"held":{"type":"integer","minimum":0,"maximum":9007199254740991,"description":"Items that it holds a lease of."},"workers":{"type":"integer","minimum":0,"maximum":65536},"busy":{"type":"integer","minimum":0,"maximum":65536,"description":"Workers that run a command."},"done":{"type":"integer","minimum":0,"maximum":9007199254740991,"description":"Items that it has done in this run."},"failed":{"type":"integer","minimum":0,"maximum":9007199254740991},"silentSeconds":{"type":"number","minimum":0,"description":"Since its last sign of life, as root of the job sees it."},"slowest":{"description":"The item that it has been running for the longest time.","type":"object","additionalProperties":false,"required":["item","name","seconds"],"properties":{"item":{"type":"string","pattern":"^[0-9a-f]{12}$"},"name":{"type":"string","pattern":"^[^\\u0000]{0,64}$"},"seconds":{"type":"number","minimum":0}}}}}},"items":{"type":"object","additionalProperties":false,"required":["items","pending","leased","committing","done","failed"],"properties":{"items":{"type":"integer","minimum":0,"maximum":9007199254740991},"pending":{"type":"integer","minimum":0,"maximum":9007199254740991},"leased":{"type":"integer","minimum":0,"maximum":9007199254740991},"committing":{"type":"integer","minimum":0,"maximum":9007199254740991},"done":{"type":"integer","minimum":0,"maximum":9007199254740991},"failed":{"type":"integer","minimum":0,"maximum":9007199254740991},"setAside":{"type":"integer","minimum":1,"maximum":9007199254740991,"description":"Open or failed items outside the selection. The other counts leave them out."},"earlier":{"type":"integer","minimum":1,"maximum":9007199254740991,"description":"Items among the done and committing ones that are outside the selection."},"failedBefore":{"type":"integer","minimum":1,"maximum":9007199254740991,"description":"Failed items that an earlier run left and that the selection has named again."}}},"incomplete":{"type":"boolean","const":true,"description":"Not all inputs have been listed: the job may have more items than are counted."},"itemsPerSecond":{"type":"number","minimum":0,"description":"The latest rate of a job that runs."},"secondsLeft":{"type":"number","minimum":0,"description":"At this rate; left out while it cannot be told."},"failures":{"type":"array","maxItems":10,"description":"The newest ones, the newest last.","items":{"type":"object","additionalProperties":false,"required":["host","item","name","reason","lastLine","secondsAgo"],"properties":{"host":{"type":"string","pattern":"^[^\\u0000]{0,64}$"},"item":{"type":"string","pattern":"^[0-9a-f]{12}$"},"name":{"type":"string","pattern":"^[^\\u0000]{0,64}$"},"reason":{"type":"string","pattern":"^[^\\u0000]{0,64}$"},"lastLine":{"type":"string","pattern":"^[^\\u0000]{0,128}$"},"secondsAgo":{"type":"number","minimum":0}}}},"proof":{"anyOf":[{"type":"null"},{"type":"object","additionalProperties":false,"required":["view","generation","verified","clients","error"],"properties":{"view":{"type":"integer","minimum":1,"maximum":9007199254740991},"generation":{"type":"string","pattern":"^(0|[1-9][0-9]{0,18})$"},"verified":{"type":"boolean"},"clients":{"type":"integer","minimum":0,"maximum":65536},"error":{"type":"string","pattern":"^[^\\u0000]{0,512}$"}}}],"description":"The newest evidence; null when there is none."},"abort":{"anyOf":[{"type":"null"},{"type":"object","additionalProperties":false,"required":["view","rank","code","text"],"properties":{"view":{"type":"integer","minimum":1,"maximum":9007199254740991},"rank":{"type":"integer","minimum":0,"maximum":65535},"code":{"type":"string","pattern":"^E_[A-Z_]{1,40}$"},"text":{"type":"string","pattern":"^[^\\u0000]{0,512}$"}}}],"description":"Why the latest view ended, where a failure ended it."}}};
+const schema31 = {"$schema":"https://json-schema.org/draft/2020-12/schema","$id":"flockstep-status-v1","title":"Status","description":"What `flockstep status --json` prints.","type":"object","additionalProperties":false,"required":["schema","exitCode","state","epoch","run","view","watchedSeconds","masters","items","proof","abort"],"properties":{"schema":{"const":"flockstep-status-v1","type":"string"},"exitCode":{"type":"integer","minimum":0,"maximum":255},"state":{"type":"string","enum":["running","done","failed","resumable"],"description":"running: some master of the latest view gives signs of life. Of the others, done: nothing is left; failed: the job was ended by a failure; resumable: work is left, and nobody does it."},"epoch":{"type":"string","pattern":"^[0-9a-f]{64}$"},"run":{"type":"string","pattern":"^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$"},"view":{"type":"integer","minimum":1,"maximum":9007199254740991},"watchedSeconds":{"type":"number","minimum":0,"description":"How long signs of life were waited for."},"masters":{"type":"array","maxItems":1024,"description":"Of the latest view, by rank.","items":{"type":"object","additionalProperties":false,"required":["rank","host","pid","incarnation","lifecycle","alive","held"],"properties":{"rank":{"type":"integer","minimum":0,"maximum":65535},"host":{"type":"string","pattern":"^[^\\u0000]{0,1024}$"},"pid":{"type":"integer","minimum":0,"maximum":9007199254740991},"incarnation":{"type":"string","pattern":"^[0-9a-f]{32}$"},"lifecycle":{"anyOf":[{"type":"null"},{"type":"string","pattern":"^[a-z]{1,32}$"}],"description":"What its register said last; null without a register."},"alive":{"type":"boolean","description":"It gives signs of life: its register was seen to change, or was written of late."},"held":{"type":"integer","minimum":0,"maximum":9007199254740991,"description":"Items that it holds a lease of."},"workers":{"type":"integer","minimum":0,"maximum":65536},"busy":{"type":"integer","minimum":0,"maximum":65536,"description":"Workers that run a command."},"done":{"type":"integer","minimum":0,"maximum":9007199254740991,"description":"Items that it has done in this run."},"failed":{"type":"integer","minimum":0,"maximum":9007199254740991},"silentSeconds":{"type":"number","minimum":0,"description":"Since its last sign of life, as root of the job sees it."},"slowest":{"description":"The item that it has been running for the longest time.","type":"object","additionalProperties":false,"required":["item","name","seconds"],"properties":{"item":{"type":"string","pattern":"^[0-9a-f]{12}$"},"name":{"type":"string","pattern":"^[^\\u0000]{0,64}$"},"seconds":{"type":"number","minimum":0}}}}}},"items":{"type":"object","additionalProperties":false,"required":["items","pending","leased","committing","done","failed"],"properties":{"items":{"type":"integer","minimum":0,"maximum":9007199254740991},"pending":{"type":"integer","minimum":0,"maximum":9007199254740991},"leased":{"type":"integer","minimum":0,"maximum":9007199254740991},"committing":{"type":"integer","minimum":0,"maximum":9007199254740991},"done":{"type":"integer","minimum":0,"maximum":9007199254740991},"failed":{"type":"integer","minimum":0,"maximum":9007199254740991},"setAside":{"type":"integer","minimum":1,"maximum":9007199254740991,"description":"Open or failed items outside the selection. The other counts leave them out."},"earlier":{"type":"integer","minimum":1,"maximum":9007199254740991,"description":"Items among the done and committing ones that are outside the selection."}}},"incomplete":{"type":"boolean","const":true,"description":"Not all inputs have been listed: the job may have more items than are counted."},"itemsPerSecond":{"type":"number","minimum":0,"description":"The latest rate of a job that runs."},"secondsLeft":{"type":"number","minimum":0,"description":"At this rate; left out while it cannot be told."},"failures":{"type":"array","maxItems":10,"description":"The newest ones, the newest last.","items":{"type":"object","additionalProperties":false,"required":["host","item","name","reason","lastLine","secondsAgo"],"properties":{"host":{"type":"string","pattern":"^[^\\u0000]{0,64}$"},"item":{"type":"string","pattern":"^[0-9a-f]{12}$"},"name":{"type":"string","pattern":"^[^\\u0000]{0,64}$"},"reason":{"type":"string","pattern":"^[^\\u0000]{0,64}$"},"lastLine":{"type":"string","pattern":"^[^\\u0000]{0,128}$"},"secondsAgo":{"type":"number","minimum":0}}}},"proof":{"anyOf":[{"type":"null"},{"type":"object","additionalProperties":false,"required":["view","generation","verified","clients","error"],"properties":{"view":{"type":"integer","minimum":1,"maximum":9007199254740991},"generation":{"type":"string","pattern":"^(0|[1-9][0-9]{0,18})$"},"verified":{"type":"boolean"},"clients":{"type":"integer","minimum":0,"maximum":65536},"error":{"type":"string","pattern":"^[^\\u0000]{0,512}$"}}}],"description":"The newest evidence; null when there is none."},"abort":{"anyOf":[{"type":"null"},{"type":"object","additionalProperties":false,"required":["view","rank","code","text"],"properties":{"view":{"type":"integer","minimum":1,"maximum":9007199254740991},"rank":{"type":"integer","minimum":0,"maximum":65535},"code":{"type":"string","pattern":"^E_[A-Z_]{1,40}$"},"text":{"type":"string","pattern":"^[^\\u0000]{0,512}$"}}}],"description":"Why the latest view ended, where a failure ended it."}}};
 const func0 = Object.prototype.hasOwnProperty;
 const pattern4 = new RegExp("^[0-9a-f]{64}$", "u");
 const pattern5 = new RegExp("^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$", "u");
@@ -840,7 +836,7 @@ return false;
 else {
 const _errs60 = errors;
 for(const key3 of Object.keys(data25)){
-if(!(func0.call(schema31.properties.items.properties, key3))){
+if(!((((((((key3 === "items") || (key3 === "pending")) || (key3 === "leased")) || (key3 === "committing")) || (key3 === "done")) || (key3 === "failed")) || (key3 === "setAside")) || (key3 === "earlier"))){
 validate20.errors = [{instancePath:instancePath+"/items",schemaPath:"#/properties/items/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key3},message:"must NOT have additional properties"}];
 return false;
 break;
@@ -1062,34 +1058,6 @@ var valid5 = _errs75 === errors;
 else {
 var valid5 = true;
 }
-if(valid5){
-if(data25.failedBefore !== undefined && func0.call(data25, "failedBefore")){
-let data34 = data25.failedBefore;
-const _errs77 = errors;
-if(!(((typeof data34 == "number") && (!(data34 % 1) && !isNaN(data34))) && (isFinite(data34)))){
-validate20.errors = [{instancePath:instancePath+"/items/failedBefore",schemaPath:"#/properties/items/properties/failedBefore/type",keyword:"type",params:{type: "integer"},message:"must be integer"}];
-return false;
-}
-if(errors === _errs77){
-if((typeof data34 == "number") && (isFinite(data34))){
-if(data34 > 9007199254740991 || isNaN(data34)){
-validate20.errors = [{instancePath:instancePath+"/items/failedBefore",schemaPath:"#/properties/items/properties/failedBefore/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"}];
-return false;
-}
-else {
-if(data34 < 1 || isNaN(data34)){
-validate20.errors = [{instancePath:instancePath+"/items/failedBefore",schemaPath:"#/properties/items/properties/failedBefore/minimum",keyword:"minimum",params:{comparison: ">=", limit: 1},message:"must be >= 1"}];
-return false;
-}
-}
-}
-}
-var valid5 = _errs77 === errors;
-}
-else {
-var valid5 = true;
-}
-}
 }
 }
 }
@@ -1112,28 +1080,28 @@ var valid0 = true;
 }
 if(valid0){
 if(data.incomplete !== undefined && func0.call(data, "incomplete")){
-let data35 = data.incomplete;
-const _errs79 = errors;
-if(typeof data35 !== "boolean"){
+let data34 = data.incomplete;
+const _errs77 = errors;
+if(typeof data34 !== "boolean"){
 validate20.errors = [{instancePath:instancePath+"/incomplete",schemaPath:"#/properties/incomplete/type",keyword:"type",params:{type: "boolean"},message:"must be boolean"}];
 return false;
 }
-if(true !== data35){
+if(true !== data34){
 validate20.errors = [{instancePath:instancePath+"/incomplete",schemaPath:"#/properties/incomplete/const",keyword:"const",params:{allowedValue: true},message:"must be equal to constant"}];
 return false;
 }
-var valid0 = _errs79 === errors;
+var valid0 = _errs77 === errors;
 }
 else {
 var valid0 = true;
 }
 if(valid0){
 if(data.itemsPerSecond !== undefined && func0.call(data, "itemsPerSecond")){
-let data36 = data.itemsPerSecond;
-const _errs81 = errors;
-if(errors === _errs81){
-if((typeof data36 == "number") && (isFinite(data36))){
-if(data36 < 0 || isNaN(data36)){
+let data35 = data.itemsPerSecond;
+const _errs79 = errors;
+if(errors === _errs79){
+if((typeof data35 == "number") && (isFinite(data35))){
+if(data35 < 0 || isNaN(data35)){
 validate20.errors = [{instancePath:instancePath+"/itemsPerSecond",schemaPath:"#/properties/itemsPerSecond/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"}];
 return false;
 }
@@ -1143,18 +1111,18 @@ validate20.errors = [{instancePath:instancePath+"/itemsPerSecond",schemaPath:"#/
 return false;
 }
 }
-var valid0 = _errs81 === errors;
+var valid0 = _errs79 === errors;
 }
 else {
 var valid0 = true;
 }
 if(valid0){
 if(data.secondsLeft !== undefined && func0.call(data, "secondsLeft")){
-let data37 = data.secondsLeft;
-const _errs83 = errors;
-if(errors === _errs83){
-if((typeof data37 == "number") && (isFinite(data37))){
-if(data37 < 0 || isNaN(data37)){
+let data36 = data.secondsLeft;
+const _errs81 = errors;
+if(errors === _errs81){
+if((typeof data36 == "number") && (isFinite(data36))){
+if(data36 < 0 || isNaN(data36)){
 validate20.errors = [{instancePath:instancePath+"/secondsLeft",schemaPath:"#/properties/secondsLeft/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"}];
 return false;
 }
@@ -1164,50 +1132,50 @@ validate20.errors = [{instancePath:instancePath+"/secondsLeft",schemaPath:"#/pro
 return false;
 }
 }
-var valid0 = _errs83 === errors;
+var valid0 = _errs81 === errors;
 }
 else {
 var valid0 = true;
 }
 if(valid0){
 if(data.failures !== undefined && func0.call(data, "failures")){
-let data38 = data.failures;
-const _errs85 = errors;
-if(errors === _errs85){
-if(Array.isArray(data38)){
-if(data38.length > 10){
+let data37 = data.failures;
+const _errs83 = errors;
+if(errors === _errs83){
+if(Array.isArray(data37)){
+if(data37.length > 10){
 validate20.errors = [{instancePath:instancePath+"/failures",schemaPath:"#/properties/failures/maxItems",keyword:"maxItems",params:{limit: 10},message:"must NOT have more than 10 items"}];
 return false;
 }
 else {
 var valid6 = true;
-const len1 = data38.length;
+const len1 = data37.length;
 for(let i1=0; i1<len1; i1++){
-let data39 = data38[i1];
-const _errs87 = errors;
-if(errors === _errs87){
-if(data39 && typeof data39 == "object" && !Array.isArray(data39)){
+let data38 = data37[i1];
+const _errs85 = errors;
+if(errors === _errs85){
+if(data38 && typeof data38 == "object" && !Array.isArray(data38)){
 let missing4;
-if((((((((data39.host === undefined) || (!(func0.call(data39, "host")))) && (missing4 = "host")) || (((data39.item === undefined) || (!(func0.call(data39, "item")))) && (missing4 = "item"))) || (((data39.name === undefined) || (!(func0.call(data39, "name")))) && (missing4 = "name"))) || (((data39.reason === undefined) || (!(func0.call(data39, "reason")))) && (missing4 = "reason"))) || (((data39.lastLine === undefined) || (!(func0.call(data39, "lastLine")))) && (missing4 = "lastLine"))) || (((data39.secondsAgo === undefined) || (!(func0.call(data39, "secondsAgo")))) && (missing4 = "secondsAgo"))){
+if((((((((data38.host === undefined) || (!(func0.call(data38, "host")))) && (missing4 = "host")) || (((data38.item === undefined) || (!(func0.call(data38, "item")))) && (missing4 = "item"))) || (((data38.name === undefined) || (!(func0.call(data38, "name")))) && (missing4 = "name"))) || (((data38.reason === undefined) || (!(func0.call(data38, "reason")))) && (missing4 = "reason"))) || (((data38.lastLine === undefined) || (!(func0.call(data38, "lastLine")))) && (missing4 = "lastLine"))) || (((data38.secondsAgo === undefined) || (!(func0.call(data38, "secondsAgo")))) && (missing4 = "secondsAgo"))){
 validate20.errors = [{instancePath:instancePath+"/failures/" + i1,schemaPath:"#/properties/failures/items/required",keyword:"required",params:{missingProperty: missing4},message:"must have required property '"+missing4+"'"}];
 return false;
 }
 else {
-const _errs89 = errors;
-for(const key4 of Object.keys(data39)){
+const _errs87 = errors;
+for(const key4 of Object.keys(data38)){
 if(!((((((key4 === "host") || (key4 === "item")) || (key4 === "name")) || (key4 === "reason")) || (key4 === "lastLine")) || (key4 === "secondsAgo"))){
 validate20.errors = [{instancePath:instancePath+"/failures/" + i1,schemaPath:"#/properties/failures/items/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key4},message:"must NOT have additional properties"}];
 return false;
 break;
 }
 }
-if(_errs89 === errors){
-if(data39.host !== undefined && func0.call(data39, "host")){
-let data40 = data39.host;
-const _errs90 = errors;
-if(errors === _errs90){
-if(typeof data40 === "string"){
-if(!pattern10.test(data40)){
+if(_errs87 === errors){
+if(data38.host !== undefined && func0.call(data38, "host")){
+let data39 = data38.host;
+const _errs88 = errors;
+if(errors === _errs88){
+if(typeof data39 === "string"){
+if(!pattern10.test(data39)){
 validate20.errors = [{instancePath:instancePath+"/failures/" + i1+"/host",schemaPath:"#/properties/failures/items/properties/host/pattern",keyword:"pattern",params:{pattern: "^[^\\u0000]{0,64}$"},message:"must match pattern \""+"^[^\\u0000]{0,64}$"+"\""}];
 return false;
 }
@@ -1217,18 +1185,18 @@ validate20.errors = [{instancePath:instancePath+"/failures/" + i1+"/host",schema
 return false;
 }
 }
-var valid7 = _errs90 === errors;
+var valid7 = _errs88 === errors;
 }
 else {
 var valid7 = true;
 }
 if(valid7){
-if(data39.item !== undefined && func0.call(data39, "item")){
-let data41 = data39.item;
-const _errs92 = errors;
-if(errors === _errs92){
-if(typeof data41 === "string"){
-if(!pattern9.test(data41)){
+if(data38.item !== undefined && func0.call(data38, "item")){
+let data40 = data38.item;
+const _errs90 = errors;
+if(errors === _errs90){
+if(typeof data40 === "string"){
+if(!pattern9.test(data40)){
 validate20.errors = [{instancePath:instancePath+"/failures/" + i1+"/item",schemaPath:"#/properties/failures/items/properties/item/pattern",keyword:"pattern",params:{pattern: "^[0-9a-f]{12}$"},message:"must match pattern \""+"^[0-9a-f]{12}$"+"\""}];
 return false;
 }
@@ -1238,18 +1206,18 @@ validate20.errors = [{instancePath:instancePath+"/failures/" + i1+"/item",schema
 return false;
 }
 }
-var valid7 = _errs92 === errors;
+var valid7 = _errs90 === errors;
 }
 else {
 var valid7 = true;
 }
 if(valid7){
-if(data39.name !== undefined && func0.call(data39, "name")){
-let data42 = data39.name;
-const _errs94 = errors;
-if(errors === _errs94){
-if(typeof data42 === "string"){
-if(!pattern10.test(data42)){
+if(data38.name !== undefined && func0.call(data38, "name")){
+let data41 = data38.name;
+const _errs92 = errors;
+if(errors === _errs92){
+if(typeof data41 === "string"){
+if(!pattern10.test(data41)){
 validate20.errors = [{instancePath:instancePath+"/failures/" + i1+"/name",schemaPath:"#/properties/failures/items/properties/name/pattern",keyword:"pattern",params:{pattern: "^[^\\u0000]{0,64}$"},message:"must match pattern \""+"^[^\\u0000]{0,64}$"+"\""}];
 return false;
 }
@@ -1259,18 +1227,18 @@ validate20.errors = [{instancePath:instancePath+"/failures/" + i1+"/name",schema
 return false;
 }
 }
-var valid7 = _errs94 === errors;
+var valid7 = _errs92 === errors;
 }
 else {
 var valid7 = true;
 }
 if(valid7){
-if(data39.reason !== undefined && func0.call(data39, "reason")){
-let data43 = data39.reason;
-const _errs96 = errors;
-if(errors === _errs96){
-if(typeof data43 === "string"){
-if(!pattern10.test(data43)){
+if(data38.reason !== undefined && func0.call(data38, "reason")){
+let data42 = data38.reason;
+const _errs94 = errors;
+if(errors === _errs94){
+if(typeof data42 === "string"){
+if(!pattern10.test(data42)){
 validate20.errors = [{instancePath:instancePath+"/failures/" + i1+"/reason",schemaPath:"#/properties/failures/items/properties/reason/pattern",keyword:"pattern",params:{pattern: "^[^\\u0000]{0,64}$"},message:"must match pattern \""+"^[^\\u0000]{0,64}$"+"\""}];
 return false;
 }
@@ -1280,18 +1248,18 @@ validate20.errors = [{instancePath:instancePath+"/failures/" + i1+"/reason",sche
 return false;
 }
 }
-var valid7 = _errs96 === errors;
+var valid7 = _errs94 === errors;
 }
 else {
 var valid7 = true;
 }
 if(valid7){
-if(data39.lastLine !== undefined && func0.call(data39, "lastLine")){
-let data44 = data39.lastLine;
-const _errs98 = errors;
-if(errors === _errs98){
-if(typeof data44 === "string"){
-if(!pattern15.test(data44)){
+if(data38.lastLine !== undefined && func0.call(data38, "lastLine")){
+let data43 = data38.lastLine;
+const _errs96 = errors;
+if(errors === _errs96){
+if(typeof data43 === "string"){
+if(!pattern15.test(data43)){
 validate20.errors = [{instancePath:instancePath+"/failures/" + i1+"/lastLine",schemaPath:"#/properties/failures/items/properties/lastLine/pattern",keyword:"pattern",params:{pattern: "^[^\\u0000]{0,128}$"},message:"must match pattern \""+"^[^\\u0000]{0,128}$"+"\""}];
 return false;
 }
@@ -1301,18 +1269,18 @@ validate20.errors = [{instancePath:instancePath+"/failures/" + i1+"/lastLine",sc
 return false;
 }
 }
-var valid7 = _errs98 === errors;
+var valid7 = _errs96 === errors;
 }
 else {
 var valid7 = true;
 }
 if(valid7){
-if(data39.secondsAgo !== undefined && func0.call(data39, "secondsAgo")){
-let data45 = data39.secondsAgo;
-const _errs100 = errors;
-if(errors === _errs100){
-if((typeof data45 == "number") && (isFinite(data45))){
-if(data45 < 0 || isNaN(data45)){
+if(data38.secondsAgo !== undefined && func0.call(data38, "secondsAgo")){
+let data44 = data38.secondsAgo;
+const _errs98 = errors;
+if(errors === _errs98){
+if((typeof data44 == "number") && (isFinite(data44))){
+if(data44 < 0 || isNaN(data44)){
 validate20.errors = [{instancePath:instancePath+"/failures/" + i1+"/secondsAgo",schemaPath:"#/properties/failures/items/properties/secondsAgo/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"}];
 return false;
 }
@@ -1322,7 +1290,7 @@ validate20.errors = [{instancePath:instancePath+"/failures/" + i1+"/secondsAgo",
 return false;
 }
 }
-var valid7 = _errs100 === errors;
+var valid7 = _errs98 === errors;
 }
 else {
 var valid7 = true;
@@ -1340,7 +1308,7 @@ validate20.errors = [{instancePath:instancePath+"/failures/" + i1,schemaPath:"#/
 return false;
 }
 }
-var valid6 = _errs87 === errors;
+var valid6 = _errs85 === errors;
 if(!valid6){
 break;
 }
@@ -1352,19 +1320,19 @@ validate20.errors = [{instancePath:instancePath+"/failures",schemaPath:"#/proper
 return false;
 }
 }
-var valid0 = _errs85 === errors;
+var valid0 = _errs83 === errors;
 }
 else {
 var valid0 = true;
 }
 if(valid0){
 if(data.proof !== undefined && func0.call(data, "proof")){
-let data46 = data.proof;
-const _errs102 = errors;
-const _errs103 = errors;
+let data45 = data.proof;
+const _errs100 = errors;
+const _errs101 = errors;
 let valid8 = false;
-const _errs104 = errors;
-if(data46 !== null){
+const _errs102 = errors;
+if(data45 !== null){
 const err4 = {instancePath:instancePath+"/proof",schemaPath:"#/properties/proof/anyOf/0/type",keyword:"type",params:{type: "null"},message:"must be null"};
 if(vErrors === null){
 vErrors = [err4];
@@ -1374,13 +1342,13 @@ vErrors.push(err4);
 }
 errors++;
 }
-var _valid1 = _errs104 === errors;
+var _valid1 = _errs102 === errors;
 valid8 = valid8 || _valid1;
-const _errs106 = errors;
-if(errors === _errs106){
-if(data46 && typeof data46 == "object" && !Array.isArray(data46)){
+const _errs104 = errors;
+if(errors === _errs104){
+if(data45 && typeof data45 == "object" && !Array.isArray(data45)){
 let missing5;
-if(((((((data46.view === undefined) || (!(func0.call(data46, "view")))) && (missing5 = "view")) || (((data46.generation === undefined) || (!(func0.call(data46, "generation")))) && (missing5 = "generation"))) || (((data46.verified === undefined) || (!(func0.call(data46, "verified")))) && (missing5 = "verified"))) || (((data46.clients === undefined) || (!(func0.call(data46, "clients")))) && (missing5 = "clients"))) || (((data46.error === undefined) || (!(func0.call(data46, "error")))) && (missing5 = "error"))){
+if(((((((data45.view === undefined) || (!(func0.call(data45, "view")))) && (missing5 = "view")) || (((data45.generation === undefined) || (!(func0.call(data45, "generation")))) && (missing5 = "generation"))) || (((data45.verified === undefined) || (!(func0.call(data45, "verified")))) && (missing5 = "verified"))) || (((data45.clients === undefined) || (!(func0.call(data45, "clients")))) && (missing5 = "clients"))) || (((data45.error === undefined) || (!(func0.call(data45, "error")))) && (missing5 = "error"))){
 const err5 = {instancePath:instancePath+"/proof",schemaPath:"#/properties/proof/anyOf/1/required",keyword:"required",params:{missingProperty: missing5},message:"must have required property '"+missing5+"'"};
 if(vErrors === null){
 vErrors = [err5];
@@ -1391,8 +1359,8 @@ vErrors.push(err5);
 errors++;
 }
 else {
-const _errs108 = errors;
-for(const key5 of Object.keys(data46)){
+const _errs106 = errors;
+for(const key5 of Object.keys(data45)){
 if(!(((((key5 === "view") || (key5 === "generation")) || (key5 === "verified")) || (key5 === "clients")) || (key5 === "error"))){
 const err6 = {instancePath:instancePath+"/proof",schemaPath:"#/properties/proof/anyOf/1/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key5},message:"must NOT have additional properties"};
 if(vErrors === null){
@@ -1405,11 +1373,11 @@ errors++;
 break;
 }
 }
-if(_errs108 === errors){
-if(data46.view !== undefined && func0.call(data46, "view")){
-let data47 = data46.view;
-const _errs109 = errors;
-if(!(((typeof data47 == "number") && (!(data47 % 1) && !isNaN(data47))) && (isFinite(data47)))){
+if(_errs106 === errors){
+if(data45.view !== undefined && func0.call(data45, "view")){
+let data46 = data45.view;
+const _errs107 = errors;
+if(!(((typeof data46 == "number") && (!(data46 % 1) && !isNaN(data46))) && (isFinite(data46)))){
 const err7 = {instancePath:instancePath+"/proof/view",schemaPath:"#/properties/proof/anyOf/1/properties/view/type",keyword:"type",params:{type: "integer"},message:"must be integer"};
 if(vErrors === null){
 vErrors = [err7];
@@ -1419,9 +1387,9 @@ vErrors.push(err7);
 }
 errors++;
 }
-if(errors === _errs109){
-if((typeof data47 == "number") && (isFinite(data47))){
-if(data47 > 9007199254740991 || isNaN(data47)){
+if(errors === _errs107){
+if((typeof data46 == "number") && (isFinite(data46))){
+if(data46 > 9007199254740991 || isNaN(data46)){
 const err8 = {instancePath:instancePath+"/proof/view",schemaPath:"#/properties/proof/anyOf/1/properties/view/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"};
 if(vErrors === null){
 vErrors = [err8];
@@ -1432,7 +1400,7 @@ vErrors.push(err8);
 errors++;
 }
 else {
-if(data47 < 1 || isNaN(data47)){
+if(data46 < 1 || isNaN(data46)){
 const err9 = {instancePath:instancePath+"/proof/view",schemaPath:"#/properties/proof/anyOf/1/properties/view/minimum",keyword:"minimum",params:{comparison: ">=", limit: 1},message:"must be >= 1"};
 if(vErrors === null){
 vErrors = [err9];
@@ -1445,18 +1413,18 @@ errors++;
 }
 }
 }
-var valid9 = _errs109 === errors;
+var valid9 = _errs107 === errors;
 }
 else {
 var valid9 = true;
 }
 if(valid9){
-if(data46.generation !== undefined && func0.call(data46, "generation")){
-let data48 = data46.generation;
-const _errs111 = errors;
-if(errors === _errs111){
-if(typeof data48 === "string"){
-if(!pattern16.test(data48)){
+if(data45.generation !== undefined && func0.call(data45, "generation")){
+let data47 = data45.generation;
+const _errs109 = errors;
+if(errors === _errs109){
+if(typeof data47 === "string"){
+if(!pattern16.test(data47)){
 const err10 = {instancePath:instancePath+"/proof/generation",schemaPath:"#/properties/proof/anyOf/1/properties/generation/pattern",keyword:"pattern",params:{pattern: "^(0|[1-9][0-9]{0,18})$"},message:"must match pattern \""+"^(0|[1-9][0-9]{0,18})$"+"\""};
 if(vErrors === null){
 vErrors = [err10];
@@ -1478,15 +1446,15 @@ vErrors.push(err11);
 errors++;
 }
 }
-var valid9 = _errs111 === errors;
+var valid9 = _errs109 === errors;
 }
 else {
 var valid9 = true;
 }
 if(valid9){
-if(data46.verified !== undefined && func0.call(data46, "verified")){
-const _errs113 = errors;
-if(typeof data46.verified !== "boolean"){
+if(data45.verified !== undefined && func0.call(data45, "verified")){
+const _errs111 = errors;
+if(typeof data45.verified !== "boolean"){
 const err12 = {instancePath:instancePath+"/proof/verified",schemaPath:"#/properties/proof/anyOf/1/properties/verified/type",keyword:"type",params:{type: "boolean"},message:"must be boolean"};
 if(vErrors === null){
 vErrors = [err12];
@@ -1496,16 +1464,16 @@ vErrors.push(err12);
 }
 errors++;
 }
-var valid9 = _errs113 === errors;
+var valid9 = _errs111 === errors;
 }
 else {
 var valid9 = true;
 }
 if(valid9){
-if(data46.clients !== undefined && func0.call(data46, "clients")){
-let data50 = data46.clients;
-const _errs115 = errors;
-if(!(((typeof data50 == "number") && (!(data50 % 1) && !isNaN(data50))) && (isFinite(data50)))){
+if(data45.clients !== undefined && func0.call(data45, "clients")){
+let data49 = data45.clients;
+const _errs113 = errors;
+if(!(((typeof data49 == "number") && (!(data49 % 1) && !isNaN(data49))) && (isFinite(data49)))){
 const err13 = {instancePath:instancePath+"/proof/clients",schemaPath:"#/properties/proof/anyOf/1/properties/clients/type",keyword:"type",params:{type: "integer"},message:"must be integer"};
 if(vErrors === null){
 vErrors = [err13];
@@ -1515,9 +1483,9 @@ vErrors.push(err13);
 }
 errors++;
 }
-if(errors === _errs115){
-if((typeof data50 == "number") && (isFinite(data50))){
-if(data50 > 65536 || isNaN(data50)){
+if(errors === _errs113){
+if((typeof data49 == "number") && (isFinite(data49))){
+if(data49 > 65536 || isNaN(data49)){
 const err14 = {instancePath:instancePath+"/proof/clients",schemaPath:"#/properties/proof/anyOf/1/properties/clients/maximum",keyword:"maximum",params:{comparison: "<=", limit: 65536},message:"must be <= 65536"};
 if(vErrors === null){
 vErrors = [err14];
@@ -1528,7 +1496,7 @@ vErrors.push(err14);
 errors++;
 }
 else {
-if(data50 < 0 || isNaN(data50)){
+if(data49 < 0 || isNaN(data49)){
 const err15 = {instancePath:instancePath+"/proof/clients",schemaPath:"#/properties/proof/anyOf/1/properties/clients/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"};
 if(vErrors === null){
 vErrors = [err15];
@@ -1541,18 +1509,18 @@ errors++;
 }
 }
 }
-var valid9 = _errs115 === errors;
+var valid9 = _errs113 === errors;
 }
 else {
 var valid9 = true;
 }
 if(valid9){
-if(data46.error !== undefined && func0.call(data46, "error")){
-let data51 = data46.error;
-const _errs117 = errors;
-if(errors === _errs117){
-if(typeof data51 === "string"){
-if(!pattern17.test(data51)){
+if(data45.error !== undefined && func0.call(data45, "error")){
+let data50 = data45.error;
+const _errs115 = errors;
+if(errors === _errs115){
+if(typeof data50 === "string"){
+if(!pattern17.test(data50)){
 const err16 = {instancePath:instancePath+"/proof/error",schemaPath:"#/properties/proof/anyOf/1/properties/error/pattern",keyword:"pattern",params:{pattern: "^[^\\u0000]{0,512}$"},message:"must match pattern \""+"^[^\\u0000]{0,512}$"+"\""};
 if(vErrors === null){
 vErrors = [err16];
@@ -1574,7 +1542,7 @@ vErrors.push(err17);
 errors++;
 }
 }
-var valid9 = _errs117 === errors;
+var valid9 = _errs115 === errors;
 }
 else {
 var valid9 = true;
@@ -1597,7 +1565,7 @@ vErrors.push(err18);
 errors++;
 }
 }
-var _valid1 = _errs106 === errors;
+var _valid1 = _errs104 === errors;
 valid8 = valid8 || _valid1;
 if(!valid8){
 const err19 = {instancePath:instancePath+"/proof",schemaPath:"#/properties/proof/anyOf",keyword:"anyOf",params:{},message:"must match a schema in anyOf"};
@@ -1612,29 +1580,29 @@ validate20.errors = vErrors;
 return false;
 }
 else {
-errors = _errs103;
+errors = _errs101;
 if(vErrors !== null){
-if(_errs103){
-vErrors.length = _errs103;
+if(_errs101){
+vErrors.length = _errs101;
 }
 else {
 vErrors = null;
 }
 }
 }
-var valid0 = _errs102 === errors;
+var valid0 = _errs100 === errors;
 }
 else {
 var valid0 = true;
 }
 if(valid0){
 if(data.abort !== undefined && func0.call(data, "abort")){
-let data52 = data.abort;
-const _errs119 = errors;
-const _errs120 = errors;
+let data51 = data.abort;
+const _errs117 = errors;
+const _errs118 = errors;
 let valid10 = false;
-const _errs121 = errors;
-if(data52 !== null){
+const _errs119 = errors;
+if(data51 !== null){
 const err20 = {instancePath:instancePath+"/abort",schemaPath:"#/properties/abort/anyOf/0/type",keyword:"type",params:{type: "null"},message:"must be null"};
 if(vErrors === null){
 vErrors = [err20];
@@ -1644,13 +1612,13 @@ vErrors.push(err20);
 }
 errors++;
 }
-var _valid2 = _errs121 === errors;
+var _valid2 = _errs119 === errors;
 valid10 = valid10 || _valid2;
-const _errs123 = errors;
-if(errors === _errs123){
-if(data52 && typeof data52 == "object" && !Array.isArray(data52)){
+const _errs121 = errors;
+if(errors === _errs121){
+if(data51 && typeof data51 == "object" && !Array.isArray(data51)){
 let missing6;
-if((((((data52.view === undefined) || (!(func0.call(data52, "view")))) && (missing6 = "view")) || (((data52.rank === undefined) || (!(func0.call(data52, "rank")))) && (missing6 = "rank"))) || (((data52.code === undefined) || (!(func0.call(data52, "code")))) && (missing6 = "code"))) || (((data52.text === undefined) || (!(func0.call(data52, "text")))) && (missing6 = "text"))){
+if((((((data51.view === undefined) || (!(func0.call(data51, "view")))) && (missing6 = "view")) || (((data51.rank === undefined) || (!(func0.call(data51, "rank")))) && (missing6 = "rank"))) || (((data51.code === undefined) || (!(func0.call(data51, "code")))) && (missing6 = "code"))) || (((data51.text === undefined) || (!(func0.call(data51, "text")))) && (missing6 = "text"))){
 const err21 = {instancePath:instancePath+"/abort",schemaPath:"#/properties/abort/anyOf/1/required",keyword:"required",params:{missingProperty: missing6},message:"must have required property '"+missing6+"'"};
 if(vErrors === null){
 vErrors = [err21];
@@ -1661,8 +1629,8 @@ vErrors.push(err21);
 errors++;
 }
 else {
-const _errs125 = errors;
-for(const key6 of Object.keys(data52)){
+const _errs123 = errors;
+for(const key6 of Object.keys(data51)){
 if(!((((key6 === "view") || (key6 === "rank")) || (key6 === "code")) || (key6 === "text"))){
 const err22 = {instancePath:instancePath+"/abort",schemaPath:"#/properties/abort/anyOf/1/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key6},message:"must NOT have additional properties"};
 if(vErrors === null){
@@ -1675,11 +1643,11 @@ errors++;
 break;
 }
 }
-if(_errs125 === errors){
-if(data52.view !== undefined && func0.call(data52, "view")){
-let data53 = data52.view;
-const _errs126 = errors;
-if(!(((typeof data53 == "number") && (!(data53 % 1) && !isNaN(data53))) && (isFinite(data53)))){
+if(_errs123 === errors){
+if(data51.view !== undefined && func0.call(data51, "view")){
+let data52 = data51.view;
+const _errs124 = errors;
+if(!(((typeof data52 == "number") && (!(data52 % 1) && !isNaN(data52))) && (isFinite(data52)))){
 const err23 = {instancePath:instancePath+"/abort/view",schemaPath:"#/properties/abort/anyOf/1/properties/view/type",keyword:"type",params:{type: "integer"},message:"must be integer"};
 if(vErrors === null){
 vErrors = [err23];
@@ -1689,9 +1657,9 @@ vErrors.push(err23);
 }
 errors++;
 }
-if(errors === _errs126){
-if((typeof data53 == "number") && (isFinite(data53))){
-if(data53 > 9007199254740991 || isNaN(data53)){
+if(errors === _errs124){
+if((typeof data52 == "number") && (isFinite(data52))){
+if(data52 > 9007199254740991 || isNaN(data52)){
 const err24 = {instancePath:instancePath+"/abort/view",schemaPath:"#/properties/abort/anyOf/1/properties/view/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"};
 if(vErrors === null){
 vErrors = [err24];
@@ -1702,7 +1670,7 @@ vErrors.push(err24);
 errors++;
 }
 else {
-if(data53 < 1 || isNaN(data53)){
+if(data52 < 1 || isNaN(data52)){
 const err25 = {instancePath:instancePath+"/abort/view",schemaPath:"#/properties/abort/anyOf/1/properties/view/minimum",keyword:"minimum",params:{comparison: ">=", limit: 1},message:"must be >= 1"};
 if(vErrors === null){
 vErrors = [err25];
@@ -1715,16 +1683,16 @@ errors++;
 }
 }
 }
-var valid11 = _errs126 === errors;
+var valid11 = _errs124 === errors;
 }
 else {
 var valid11 = true;
 }
 if(valid11){
-if(data52.rank !== undefined && func0.call(data52, "rank")){
-let data54 = data52.rank;
-const _errs128 = errors;
-if(!(((typeof data54 == "number") && (!(data54 % 1) && !isNaN(data54))) && (isFinite(data54)))){
+if(data51.rank !== undefined && func0.call(data51, "rank")){
+let data53 = data51.rank;
+const _errs126 = errors;
+if(!(((typeof data53 == "number") && (!(data53 % 1) && !isNaN(data53))) && (isFinite(data53)))){
 const err26 = {instancePath:instancePath+"/abort/rank",schemaPath:"#/properties/abort/anyOf/1/properties/rank/type",keyword:"type",params:{type: "integer"},message:"must be integer"};
 if(vErrors === null){
 vErrors = [err26];
@@ -1734,9 +1702,9 @@ vErrors.push(err26);
 }
 errors++;
 }
-if(errors === _errs128){
-if((typeof data54 == "number") && (isFinite(data54))){
-if(data54 > 65535 || isNaN(data54)){
+if(errors === _errs126){
+if((typeof data53 == "number") && (isFinite(data53))){
+if(data53 > 65535 || isNaN(data53)){
 const err27 = {instancePath:instancePath+"/abort/rank",schemaPath:"#/properties/abort/anyOf/1/properties/rank/maximum",keyword:"maximum",params:{comparison: "<=", limit: 65535},message:"must be <= 65535"};
 if(vErrors === null){
 vErrors = [err27];
@@ -1747,7 +1715,7 @@ vErrors.push(err27);
 errors++;
 }
 else {
-if(data54 < 0 || isNaN(data54)){
+if(data53 < 0 || isNaN(data53)){
 const err28 = {instancePath:instancePath+"/abort/rank",schemaPath:"#/properties/abort/anyOf/1/properties/rank/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"};
 if(vErrors === null){
 vErrors = [err28];
@@ -1760,18 +1728,18 @@ errors++;
 }
 }
 }
-var valid11 = _errs128 === errors;
+var valid11 = _errs126 === errors;
 }
 else {
 var valid11 = true;
 }
 if(valid11){
-if(data52.code !== undefined && func0.call(data52, "code")){
-let data55 = data52.code;
-const _errs130 = errors;
-if(errors === _errs130){
-if(typeof data55 === "string"){
-if(!pattern18.test(data55)){
+if(data51.code !== undefined && func0.call(data51, "code")){
+let data54 = data51.code;
+const _errs128 = errors;
+if(errors === _errs128){
+if(typeof data54 === "string"){
+if(!pattern18.test(data54)){
 const err29 = {instancePath:instancePath+"/abort/code",schemaPath:"#/properties/abort/anyOf/1/properties/code/pattern",keyword:"pattern",params:{pattern: "^E_[A-Z_]{1,40}$"},message:"must match pattern \""+"^E_[A-Z_]{1,40}$"+"\""};
 if(vErrors === null){
 vErrors = [err29];
@@ -1793,18 +1761,18 @@ vErrors.push(err30);
 errors++;
 }
 }
-var valid11 = _errs130 === errors;
+var valid11 = _errs128 === errors;
 }
 else {
 var valid11 = true;
 }
 if(valid11){
-if(data52.text !== undefined && func0.call(data52, "text")){
-let data56 = data52.text;
-const _errs132 = errors;
-if(errors === _errs132){
-if(typeof data56 === "string"){
-if(!pattern17.test(data56)){
+if(data51.text !== undefined && func0.call(data51, "text")){
+let data55 = data51.text;
+const _errs130 = errors;
+if(errors === _errs130){
+if(typeof data55 === "string"){
+if(!pattern17.test(data55)){
 const err31 = {instancePath:instancePath+"/abort/text",schemaPath:"#/properties/abort/anyOf/1/properties/text/pattern",keyword:"pattern",params:{pattern: "^[^\\u0000]{0,512}$"},message:"must match pattern \""+"^[^\\u0000]{0,512}$"+"\""};
 if(vErrors === null){
 vErrors = [err31];
@@ -1826,7 +1794,7 @@ vErrors.push(err32);
 errors++;
 }
 }
-var valid11 = _errs132 === errors;
+var valid11 = _errs130 === errors;
 }
 else {
 var valid11 = true;
@@ -1848,7 +1816,7 @@ vErrors.push(err33);
 errors++;
 }
 }
-var _valid2 = _errs123 === errors;
+var _valid2 = _errs121 === errors;
 valid10 = valid10 || _valid2;
 if(!valid10){
 const err34 = {instancePath:instancePath+"/abort",schemaPath:"#/properties/abort/anyOf",keyword:"anyOf",params:{},message:"must match a schema in anyOf"};
@@ -1863,17 +1831,17 @@ validate20.errors = vErrors;
 return false;
 }
 else {
-errors = _errs120;
+errors = _errs118;
 if(vErrors !== null){
-if(_errs120){
-vErrors.length = _errs120;
+if(_errs118){
+vErrors.length = _errs118;
 }
 else {
 vErrors = null;
 }
 }
 }
-var valid0 = _errs119 === errors;
+var valid0 = _errs117 === errors;
 }
 else {
 var valid0 = true;

@@ -35,6 +35,14 @@ leased: number
 committing: number
 done: number
 failed: number
+/**
+ * Open or failed items outside the selection. The other counts leave them out.
+ */
+setAside?: number
+/**
+ * Items among the done and committing ones that are outside the selection.
+ */
+earlier?: number
 })
 /**
  * How long a small read of the shared directory took, the middle one of several; null: none returned.
@@ -42,7 +50,7 @@ failed: number
 readMs: (null | number)
 }
 
-const schema31 = {"$schema":"https://json-schema.org/draft/2020-12/schema","$id":"flockstep-why-v1","title":"Why","description":"What `flockstep why --json` prints.","type":"object","additionalProperties":false,"required":["schema","exitCode","run","epoch","causes","items","readMs"],"properties":{"schema":{"const":"flockstep-why-v1","type":"string"},"exitCode":{"type":"integer","minimum":0,"maximum":255,"description":"1 where the main cause needs somebody, else 0."},"run":{"anyOf":[{"type":"null"},{"type":"string","pattern":"^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$"}]},"epoch":{"anyOf":[{"type":"null"},{"type":"string","pattern":"^[0-9a-f]{64}$"}]},"causes":{"type":"array","minItems":1,"maxItems":2048,"description":"The main one first.","items":{"type":"object","additionalProperties":false,"required":["cause","text","remedy","master","item"],"properties":{"cause":{"type":"string","enum":["finished","goes-well","ending","no-new-files","waits-for-inputs","long-item","masters-missing","earlier-run","nobody-works","dead-master","silent-master","sleeping-master","hanging-master","hanging-call","hanging-files","slow-files","lock-held","disk-full","slow-proof","failing-host"]},"text":{"type":"string","pattern":"^[^\\u0000]{1,4096}$"},"remedy":{"type":"string","pattern":"^[^\\u0000]{0,4096}$","description":"What to do; empty where nothing is."},"master":{"anyOf":[{"type":"null"},{"type":"integer","minimum":0,"maximum":65535}]},"item":{"anyOf":[{"type":"null"},{"type":"string","pattern":"^[^\\u0000]{0,4096}$"}]}}}},"items":{"anyOf":[{"type":"null"},{"type":"object","additionalProperties":false,"required":["items","pending","leased","committing","done","failed"],"properties":{"items":{"type":"integer","minimum":0,"maximum":9007199254740991},"pending":{"type":"integer","minimum":0,"maximum":9007199254740991},"leased":{"type":"integer","minimum":0,"maximum":9007199254740991},"committing":{"type":"integer","minimum":0,"maximum":9007199254740991},"done":{"type":"integer","minimum":0,"maximum":9007199254740991},"failed":{"type":"integer","minimum":0,"maximum":9007199254740991}}}]},"readMs":{"anyOf":[{"type":"null"},{"type":"number","minimum":0}],"description":"How long a small read of the shared directory took, the middle one of several; null: none returned."}}};
+const schema31 = {"$schema":"https://json-schema.org/draft/2020-12/schema","$id":"flockstep-why-v1","title":"Why","description":"What `flockstep why --json` prints.","type":"object","additionalProperties":false,"required":["schema","exitCode","run","epoch","causes","items","readMs"],"properties":{"schema":{"const":"flockstep-why-v1","type":"string"},"exitCode":{"type":"integer","minimum":0,"maximum":255,"description":"1 where the main cause needs somebody, else 0."},"run":{"anyOf":[{"type":"null"},{"type":"string","pattern":"^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$"}]},"epoch":{"anyOf":[{"type":"null"},{"type":"string","pattern":"^[0-9a-f]{64}$"}]},"causes":{"type":"array","minItems":1,"maxItems":2048,"description":"The main one first.","items":{"type":"object","additionalProperties":false,"required":["cause","text","remedy","master","item"],"properties":{"cause":{"type":"string","enum":["finished","goes-well","ending","no-new-files","waits-for-inputs","long-item","masters-missing","earlier-run","nobody-works","dead-master","silent-master","sleeping-master","hanging-master","hanging-call","hanging-files","slow-files","lock-held","disk-full","slow-proof","failing-host"]},"text":{"type":"string","pattern":"^[^\\u0000]{1,4096}$"},"remedy":{"type":"string","pattern":"^[^\\u0000]{0,4096}$","description":"What to do; empty where nothing is."},"master":{"anyOf":[{"type":"null"},{"type":"integer","minimum":0,"maximum":65535}]},"item":{"anyOf":[{"type":"null"},{"type":"string","pattern":"^[^\\u0000]{0,4096}$"}]}}}},"items":{"anyOf":[{"type":"null"},{"type":"object","additionalProperties":false,"required":["items","pending","leased","committing","done","failed"],"properties":{"items":{"type":"integer","minimum":0,"maximum":9007199254740991},"pending":{"type":"integer","minimum":0,"maximum":9007199254740991},"leased":{"type":"integer","minimum":0,"maximum":9007199254740991},"committing":{"type":"integer","minimum":0,"maximum":9007199254740991},"done":{"type":"integer","minimum":0,"maximum":9007199254740991},"failed":{"type":"integer","minimum":0,"maximum":9007199254740991},"setAside":{"type":"integer","minimum":1,"maximum":9007199254740991,"description":"Open or failed items outside the selection. The other counts leave them out."},"earlier":{"type":"integer","minimum":1,"maximum":9007199254740991,"description":"Items among the done and committing ones that are outside the selection."}}}]},"readMs":{"anyOf":[{"type":"null"},{"type":"number","minimum":0}],"description":"How long a small read of the shared directory took, the middle one of several; null: none returned."}}};
 const func0 = Object.prototype.hasOwnProperty;
 const pattern4 = new RegExp("^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$", "u");
 const pattern5 = new RegExp("^[0-9a-f]{64}$", "u");
@@ -590,7 +598,7 @@ errors++;
 else {
 const _errs47 = errors;
 for(const key2 of Object.keys(data11)){
-if(!((((((key2 === "items") || (key2 === "pending")) || (key2 === "leased")) || (key2 === "committing")) || (key2 === "done")) || (key2 === "failed"))){
+if(!((((((((key2 === "items") || (key2 === "pending")) || (key2 === "leased")) || (key2 === "committing")) || (key2 === "done")) || (key2 === "failed")) || (key2 === "setAside")) || (key2 === "earlier"))){
 const err19 = {instancePath:instancePath+"/items",schemaPath:"#/properties/items/anyOf/1/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key2},message:"must NOT have additional properties"};
 if(vErrors === null){
 vErrors = [err19];
@@ -872,16 +880,12 @@ var valid8 = _errs58 === errors;
 else {
 var valid8 = true;
 }
-}
-}
-}
-}
-}
-}
-}
-}
-else {
-const err38 = {instancePath:instancePath+"/items",schemaPath:"#/properties/items/anyOf/1/type",keyword:"type",params:{type: "object"},message:"must be object"};
+if(valid8){
+if(data11.setAside !== undefined && func0.call(data11, "setAside")){
+let data18 = data11.setAside;
+const _errs60 = errors;
+if(!(((typeof data18 == "number") && (!(data18 % 1) && !isNaN(data18))) && (isFinite(data18)))){
+const err38 = {instancePath:instancePath+"/items/setAside",schemaPath:"#/properties/items/anyOf/1/properties/setAside/type",keyword:"type",params:{type: "integer"},message:"must be integer"};
 if(vErrors === null){
 vErrors = [err38];
 }
@@ -890,16 +894,112 @@ vErrors.push(err38);
 }
 errors++;
 }
-}
-var _valid4 = _errs45 === errors;
-valid7 = valid7 || _valid4;
-if(!valid7){
-const err39 = {instancePath:instancePath+"/items",schemaPath:"#/properties/items/anyOf",keyword:"anyOf",params:{},message:"must match a schema in anyOf"};
+if(errors === _errs60){
+if((typeof data18 == "number") && (isFinite(data18))){
+if(data18 > 9007199254740991 || isNaN(data18)){
+const err39 = {instancePath:instancePath+"/items/setAside",schemaPath:"#/properties/items/anyOf/1/properties/setAside/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"};
 if(vErrors === null){
 vErrors = [err39];
 }
 else {
 vErrors.push(err39);
+}
+errors++;
+}
+else {
+if(data18 < 1 || isNaN(data18)){
+const err40 = {instancePath:instancePath+"/items/setAside",schemaPath:"#/properties/items/anyOf/1/properties/setAside/minimum",keyword:"minimum",params:{comparison: ">=", limit: 1},message:"must be >= 1"};
+if(vErrors === null){
+vErrors = [err40];
+}
+else {
+vErrors.push(err40);
+}
+errors++;
+}
+}
+}
+}
+var valid8 = _errs60 === errors;
+}
+else {
+var valid8 = true;
+}
+if(valid8){
+if(data11.earlier !== undefined && func0.call(data11, "earlier")){
+let data19 = data11.earlier;
+const _errs62 = errors;
+if(!(((typeof data19 == "number") && (!(data19 % 1) && !isNaN(data19))) && (isFinite(data19)))){
+const err41 = {instancePath:instancePath+"/items/earlier",schemaPath:"#/properties/items/anyOf/1/properties/earlier/type",keyword:"type",params:{type: "integer"},message:"must be integer"};
+if(vErrors === null){
+vErrors = [err41];
+}
+else {
+vErrors.push(err41);
+}
+errors++;
+}
+if(errors === _errs62){
+if((typeof data19 == "number") && (isFinite(data19))){
+if(data19 > 9007199254740991 || isNaN(data19)){
+const err42 = {instancePath:instancePath+"/items/earlier",schemaPath:"#/properties/items/anyOf/1/properties/earlier/maximum",keyword:"maximum",params:{comparison: "<=", limit: 9007199254740991},message:"must be <= 9007199254740991"};
+if(vErrors === null){
+vErrors = [err42];
+}
+else {
+vErrors.push(err42);
+}
+errors++;
+}
+else {
+if(data19 < 1 || isNaN(data19)){
+const err43 = {instancePath:instancePath+"/items/earlier",schemaPath:"#/properties/items/anyOf/1/properties/earlier/minimum",keyword:"minimum",params:{comparison: ">=", limit: 1},message:"must be >= 1"};
+if(vErrors === null){
+vErrors = [err43];
+}
+else {
+vErrors.push(err43);
+}
+errors++;
+}
+}
+}
+}
+var valid8 = _errs62 === errors;
+}
+else {
+var valid8 = true;
+}
+}
+}
+}
+}
+}
+}
+}
+}
+}
+}
+else {
+const err44 = {instancePath:instancePath+"/items",schemaPath:"#/properties/items/anyOf/1/type",keyword:"type",params:{type: "object"},message:"must be object"};
+if(vErrors === null){
+vErrors = [err44];
+}
+else {
+vErrors.push(err44);
+}
+errors++;
+}
+}
+var _valid4 = _errs45 === errors;
+valid7 = valid7 || _valid4;
+if(!valid7){
+const err45 = {instancePath:instancePath+"/items",schemaPath:"#/properties/items/anyOf",keyword:"anyOf",params:{},message:"must match a schema in anyOf"};
+if(vErrors === null){
+vErrors = [err45];
+}
+else {
+vErrors.push(err45);
 }
 errors++;
 validate20.errors = vErrors;
@@ -923,74 +1023,74 @@ var valid0 = true;
 }
 if(valid0){
 if(data.readMs !== undefined && func0.call(data, "readMs")){
-let data18 = data.readMs;
-const _errs60 = errors;
-const _errs61 = errors;
-let valid9 = false;
-const _errs62 = errors;
-if(data18 !== null){
-const err40 = {instancePath:instancePath+"/readMs",schemaPath:"#/properties/readMs/anyOf/0/type",keyword:"type",params:{type: "null"},message:"must be null"};
-if(vErrors === null){
-vErrors = [err40];
-}
-else {
-vErrors.push(err40);
-}
-errors++;
-}
-var _valid5 = _errs62 === errors;
-valid9 = valid9 || _valid5;
+let data20 = data.readMs;
 const _errs64 = errors;
-if(errors === _errs64){
-if((typeof data18 == "number") && (isFinite(data18))){
-if(data18 < 0 || isNaN(data18)){
-const err41 = {instancePath:instancePath+"/readMs",schemaPath:"#/properties/readMs/anyOf/1/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"};
+const _errs65 = errors;
+let valid9 = false;
+const _errs66 = errors;
+if(data20 !== null){
+const err46 = {instancePath:instancePath+"/readMs",schemaPath:"#/properties/readMs/anyOf/0/type",keyword:"type",params:{type: "null"},message:"must be null"};
 if(vErrors === null){
-vErrors = [err41];
+vErrors = [err46];
 }
 else {
-vErrors.push(err41);
+vErrors.push(err46);
+}
+errors++;
+}
+var _valid5 = _errs66 === errors;
+valid9 = valid9 || _valid5;
+const _errs68 = errors;
+if(errors === _errs68){
+if((typeof data20 == "number") && (isFinite(data20))){
+if(data20 < 0 || isNaN(data20)){
+const err47 = {instancePath:instancePath+"/readMs",schemaPath:"#/properties/readMs/anyOf/1/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},message:"must be >= 0"};
+if(vErrors === null){
+vErrors = [err47];
+}
+else {
+vErrors.push(err47);
 }
 errors++;
 }
 }
 else {
-const err42 = {instancePath:instancePath+"/readMs",schemaPath:"#/properties/readMs/anyOf/1/type",keyword:"type",params:{type: "number"},message:"must be number"};
+const err48 = {instancePath:instancePath+"/readMs",schemaPath:"#/properties/readMs/anyOf/1/type",keyword:"type",params:{type: "number"},message:"must be number"};
 if(vErrors === null){
-vErrors = [err42];
+vErrors = [err48];
 }
 else {
-vErrors.push(err42);
+vErrors.push(err48);
 }
 errors++;
 }
 }
-var _valid5 = _errs64 === errors;
+var _valid5 = _errs68 === errors;
 valid9 = valid9 || _valid5;
 if(!valid9){
-const err43 = {instancePath:instancePath+"/readMs",schemaPath:"#/properties/readMs/anyOf",keyword:"anyOf",params:{},message:"must match a schema in anyOf"};
+const err49 = {instancePath:instancePath+"/readMs",schemaPath:"#/properties/readMs/anyOf",keyword:"anyOf",params:{},message:"must match a schema in anyOf"};
 if(vErrors === null){
-vErrors = [err43];
+vErrors = [err49];
 }
 else {
-vErrors.push(err43);
+vErrors.push(err49);
 }
 errors++;
 validate20.errors = vErrors;
 return false;
 }
 else {
-errors = _errs61;
+errors = _errs65;
 if(vErrors !== null){
-if(_errs61){
-vErrors.length = _errs61;
+if(_errs65){
+vErrors.length = _errs65;
 }
 else {
 vErrors = null;
 }
 }
 }
-var valid0 = _errs60 === errors;
+var valid0 = _errs64 === errors;
 }
 else {
 var valid0 = true;
