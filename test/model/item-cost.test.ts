@@ -16,7 +16,7 @@ import { byKind, type Kinds } from './counting.ts';
 const ITEMS_A_MASTER = 60;
 const COMMAND_MS = 200;
 /** An item, and one that leaves others; a call is one to four requests to a file server. */
-const CALLS_MAX = [3, 20] as const;
+const CALLS_MAX = [4, 20] as const;
 
 interface Cost {
   /** Calls an item, by kind. */
