@@ -45,8 +45,8 @@ test('a failure counts only while its input is named', async (t) => {
   const back = await project.run('--input in --max-failures 1');
   assert.deepEqual(outcomeOf(back), [1, 'in/c'], 'an old failure does not count against the limit');
   assert.deepEqual(outcomeOf(await project.run('--input empty')), [0]);
-  for (const command of ['why', 'status', 'leases', 'verify', 'gc']) {
-    const { status, stderr } = await project.start([command, '--json']).ended;
+  for (const command of ['why', 'status', 'leases list', 'verify', 'gc']) {
+    const { status, stderr } = await project.start([...command.split(' '), '--json']).ended;
     assert.equal(status, 0, `${command}: ${stderr}`);
   }
   assert.deepEqual(await project.results('input', '--current'), []);
