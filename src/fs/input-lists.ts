@@ -34,7 +34,7 @@ const [LEAF_BYTES_MAX, PATH_BYTES_MAX] = [255, 4095];
 
 interface ListScan {
   readonly share: ScanShare;
-  /** Files that were met, a character for each byte of their paths. */
+  /** Origins of the files that were met. */
   readonly seen: Set<string>;
   readonly order: InputOrder;
 }
@@ -97,9 +97,10 @@ export class ListedInputs {
         if (++passed % LINES_PER_TURN === 0) await turn();
         if (signal?.aborted === true) return;
         const [first] = isBlank(line) ? [] : candidatesOf(line, bases);
-        if (first === undefined || seen.has(first.path)) continue;
-        seen.add(first.path);
+        if (first === undefined) continue;
         const { name, origin } = this.fileOf(first);
+        if (seen.has(origin)) continue;
+        seen.add(origin);
         if (only?.(name, origin) === false) continue;
         entries.push({ line, name, place: order.next(name, origin) });
         if (entries.length < TOGETHER) continue;
@@ -128,9 +129,8 @@ export class ListedInputs {
       if (await this.isOfJob(found, path)) return null;
       if (wasFirst) return found;
       // Another line may have named it as it is spelled.
-      const isMet =
-        seen.has(candidate.path) || (name !== written && share.only?.(name, origin) === false);
-      seen.add(candidate.path);
+      const isMet = seen.has(origin) || (name !== written && share.only?.(name, origin) === false);
+      seen.add(origin);
       return isMet ? null : found;
     }
     return refusedInput(written, unreadable(whyNothing(line, { source, bases })));

@@ -232,9 +232,8 @@ export class Inputs {
         if (share.signal?.aborted === true) return;
       }
       if (sources.length > 1) {
-        const path = Buffer.from(input.path).toString('latin1');
-        if (seen.has(path)) continue;
-        seen.add(path);
+        if (seen.has(input.origin)) continue;
+        seen.add(input.origin);
       }
       share.listed?.(listedAs(input));
       if (!isWanted(input, share)) continue;

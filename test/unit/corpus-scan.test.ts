@@ -18,6 +18,7 @@ import { basename, join } from 'node:path';
 import { Readable } from 'node:stream';
 import test, { type TestContext } from 'node:test';
 import { RealCorpus, type CorpusOptions } from '../../src/fs/corpus.ts';
+import { inputSources } from '../../src/fs/input-source.ts';
 import type { ScanEntry } from '../../src/ports/corpus.ts';
 import { directoryContent } from '../../src/protocol/item-key.ts';
 
@@ -171,7 +172,13 @@ test('standard input is a list relative to the working directory', async (t) => 
   const stream = Readable.from([text.subarray(0, 5), text.subarray(5)]);
   const entries = await collect(corpus({ kind: 'stdin', stream }).scan(one));
   const parameters = [{ name: '#', value: '1' }];
-  const input = { name: `${inputs}/one`, origin: `${inputs}/one`, id: sha256('one'), bytes: 3, parameters };
+  const input = {
+    name: `${inputs}/one`,
+    origin: `${inputs}/one`,
+    id: sha256('one'),
+    bytes: 3,
+    parameters,
+  };
   assert.deepEqual(entries, [{ kind: 'input', input }]);
 });
 
@@ -216,4 +223,14 @@ test('a large content is hashed as a stream', async (t) => {
     entries.map((entry) => (entry.kind === 'input' ? entry.input.id : entry.text)),
     [sha256(large), sha256(large.subarray(0, 64 * 1024))],
   );
+});
+
+test('a file that several inputs spell differently is found once', async (t) => {
+  const { root, inputs, corpus } = setUp(t);
+  const [link, list] = [join(root, 'link'), join(root, 'list')];
+  writeFileSync(join(inputs, 'one'), '1');
+  symlinkSync(inputs, link);
+  writeFileSync(list, 'inputs/one\nlink/one\n');
+  for (const paths of [[list], [link, list], [inputs, link]])
+    assert.equal((await collect(corpus(inputSources(paths)).scan(one))).length, 1, paths.join());
 });
