@@ -83,7 +83,8 @@ class Matching {
     };
     this.take((root, { path }) => isSameDirectory(status(root.path), status(path)));
     for (const root of this.known.filter((each) => !this.named.has(each))) {
-      const path = [this.besideOutput(root), root.path].find((each) => status(each) !== null);
+      const places = [this.besideOutput(root), root.path].filter((each) => status(each) !== null);
+      const path = this.likeliest(root, places);
       if (path === undefined) continue;
       this.paths.set(root, path);
       this.origins.place({ origin: root.origin, path, isOwn: false });
@@ -99,6 +100,20 @@ class Matching {
 
   private besideOutput(root: Root): string {
     return root.origin === '' ? '/' : resolve(this.place.output, root.relative);
+  }
+
+  /**
+   * Of the existing places of a root that is not named. A root above the output directory always has a place
+   * beside it, also when the output alone was moved.
+   */
+  private likeliest(root: Root, places: readonly string[]): string | undefined {
+    const named = [...this.named.values(), ...this.open];
+    const innerFirst = places.toSorted((a, b) => b.length - a.length);
+    return (
+      innerFirst.find((place) => named.some(({ path }) => isWithin(path, place))) ??
+      places.find((place) => place === root.path && isWithin(this.place.output, place)) ??
+      places[0]
+    );
   }
 
   private take(fits: (root: Root, directory: NamedDirectory) => boolean): void {

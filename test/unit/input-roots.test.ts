@@ -57,7 +57,10 @@ test('directories that moved together are paired by their names', (t) => {
   run(['s1/left', 's1/right']);
   renameSync(at('s1'), at('s2'));
   const match = run(['s2/right', 's2/left']);
-  assert.deepEqual([origin(match, 's2/left/x'), origin(match, 's2/right/x')], ['left/x', 'right/x']);
+  assert.deepEqual(
+    [origin(match, 's2/left/x'), origin(match, 's2/right/x')],
+    ['left/x', 'right/x'],
+  );
 });
 
 test('a batch that was removed long ago is not taken for a new one', (t) => {
@@ -90,4 +93,12 @@ test('a master with a copy on its own host shares the root, and records nothing'
   const joined = run(['node2/in'], { joins: true });
   assert.equal(origin(joined, 'node2/in/x'), 'in/x');
   assert.equal(joined.roots, roots);
+});
+
+test('the base of a list stays where it is when the output below it moves', (t) => {
+  const { run, origin } = jobIn(t, ['p/in', 'p/other', 'p/archive/out']);
+  run(['@p'], { output: 'p/out' });
+  for (const names of [[], ['p/in']])
+    assert.equal(origin(run(names, { output: 'p/archive/out' }), 'p/in/x'), 'p/in/x');
+  assert.equal(origin(run(['p/other'], { output: 'out' }), 'p/other/x'), 'p/other/x');
 });
