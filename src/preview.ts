@@ -131,7 +131,7 @@ const previewInJob = async (
       retriesFailed: retryFailed,
       ...(feedback ? { filesOf: (...result) => corpus.resultFiles(...result) } : {}),
     },
-    ledgerCopy(states, { view: next, selection }, ports.log),
+    ledgerCopy(states, { view: next, selection, outdated: round.outdated }, ports.log),
   );
   selector.identity = identityRuleOf(job);
   corpus.enterJob({ selection, byName: selector.identity.byName });

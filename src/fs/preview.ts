@@ -55,9 +55,11 @@ export const commandValuesOf = async (
   input: Omit<FoundInput, 'stored'> & { readonly stored?: boolean; readonly adopted?: boolean },
   output: string,
 ): Promise<CommandValues | null> => {
-  const text = textOfValues(input.parameters);
+  // The file that a killed master's command left is published only when the next run begins.
+  const left = input.adopted === true ? `${output}/${outputLayout.file(input.id)}` : null;
+  const path = textOfValues(input.parameters) ?? left;
   const opened =
-    text === null ? await corpus.open({ adopted: false, stored: false, ...input }) : { path: text };
+    path === null ? await corpus.open({ adopted: false, stored: false, ...input }) : { path };
   if (!('path' in opened)) return null;
   return { ...input, path: opened.path, out: `${output}/${outputLayout.out(input.id, 1)}` };
 };

@@ -32,14 +32,30 @@ const applyRequest = (state: ShardState, writer: Writer, request: Request): Outc
   return outcome;
 };
 
-/** Changes `states` in place. `view` is above every view of the job. */
+interface CopiedRun {
+  /** Above every view of the job. */
+  readonly view: number;
+  readonly selection: number;
+  /** Rounds whose finished items run again. */
+  readonly outdated: ReadonlySet<number>;
+}
+
+/** Changes `states` in place. */
 export const ledgerCopy = (
   states: readonly ShardState[],
-  { view, selection }: { readonly view: number; readonly selection: number },
+  { view, selection, outdated }: CopiedRun,
   log: Log,
 ): SelectorLedger => {
   const writer = { incarnation: NOBODY, view, members: [NOBODY], selection };
-  for (const state of states) applyRequest(state, writer, { kind: 'fence' });
+  for (const state of states) {
+    applyRequest(state, writer, { kind: 'fence' });
+    // A run finishes the commits of killed masters first, so that `--rerun` applies to them. The other
+    // commits stay, because only they hold the names of the files that are not published yet.
+    for (const item of Array.from(state.committing)) {
+      const { round = 0, grants: token = 0 } = state.items.get(item) ?? {};
+      if (outdated.has(round)) applyRequest(state, writer, { kind: 'finish', item, token });
+    }
+  }
   return {
     log,
     logs: states.map((state) => ({ state })),

@@ -1,6 +1,7 @@
 /** The selection in one shard of the ledger, and what else format 3 holds. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { silentLog } from '../../src/ports/log.ts';
 import type { Operation } from '../../src/protocol/lease.ts';
 import { applyTransaction, emptyShard, type ShardState } from '../../src/protocol/ledger.ts';
 import { checkState } from '../../src/protocol/ledger-invariants.ts';
@@ -16,6 +17,7 @@ import {
   pictureOf,
   type ShardPicture,
 } from '../../src/protocol/snapshot.ts';
+import { ledgerCopy } from '../../src/runtime/ledger-copy.ts';
 import { incarnationOf, itemOf, newItem, someResult } from '../support/ledger-world.ts';
 
 const epoch = 'e'.repeat(64);
@@ -154,4 +156,15 @@ test('P-160: a round of an older format takes the programs of the next one with 
   assert.deepEqual(changes.get(1)?.edited, ['./p']);
   assert.equal(continuesRound(request('b', 'changed'), request('b', 'changed'), false), true);
   assert.equal(continuesRound(request('b', 'changed'), request('b', 'changed'), true), false);
+});
+
+test('a dry run applies --rerun to the commit of a killed master', async () => {
+  const state = afterFirstRun();
+  const record = 'a'.repeat(64);
+  const commit: Operation = { kind: 'commit', item: LEASED, token: 1, record, result: someResult };
+  assert.equal(write(state, 1, [commit]), '');
+  const outdated = new Set([0]);
+  const copy = ledgerCopy([state], { view: 2, selection: 2, outdated }, silentLog);
+  await copy.submit(0, { kind: 'add', items: [newItem(3)], outdated });
+  assert.equal(state.items.get(LEASED)?.phase, 'pending');
 });
