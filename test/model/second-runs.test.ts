@@ -1,0 +1,27 @@
+/** Seeded sequences of changes and runs against a model of the manual, with masters in one process. */
+import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
+import { readFileSync } from 'node:fs';
+import { resolve } from 'node:path';
+import { test } from 'node:test';
+import { amount } from '../support/long.ts';
+
+const MAIN = resolve(import.meta.dirname, '../support/second-runs/main.js');
+const MODEL = resolve(import.meta.dirname, '../../../test/support/second-runs/model.ts');
+const FIRST = amount('FLOCKSTEP_FIRST_SEED', 1, 1);
+const SEEDS = amount('FLOCKSTEP_SEEDS', 8, 1000);
+
+test(`${SEEDS} sequences of runs do what the manual says`, (context) => {
+  const { status, stdout, stderr } = spawnSync(process.execPath, [MAIN, `${FIRST}`, `${SEEDS}`], {
+    encoding: 'utf8',
+  });
+  assert.equal(status, 0, stderr);
+  assert.equal((JSON.parse(stdout) as { sequences: number }).sequences, SEEDS);
+  context.diagnostic(stdout.trim());
+});
+
+test('the model is short and imports nothing of the product', () => {
+  const text = readFileSync(MODEL, 'utf8');
+  assert.ok(text.split('\n').length - 1 <= 150);
+  assert.deepEqual(text.match(/(?<= from ')[^']+/g), ['node:path', './terms.ts']);
+});

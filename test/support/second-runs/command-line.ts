@@ -1,0 +1,85 @@
+/** The product as a user has it: real command lines, workers, signals and kills. */
+import assert from 'node:assert/strict';
+import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import type { TestContext } from 'node:test';
+import {
+  childrenOf,
+  flockstep,
+  isRunning,
+  waitUntil,
+  type Running,
+} from '../../process/cli-helpers.ts';
+import { isListed } from './sequence.ts';
+import { inputOf } from './solver.ts';
+import type { Invocation, Observation, Product, Row } from './terms.ts';
+
+const linesOf = (text: string): string[] => text.split('\n').slice(0, -1);
+
+const withDescendants = (pid: number): number[] => [
+  pid,
+  ...childrenOf(pid).flatMap(withDescendants),
+];
+
+/** As when the node fails: no process of the run can answer the death of another. */
+const killAll = async ({ child }: Running): Promise<void> => {
+  assert.ok(child.pid !== undefined);
+  const pids = withDescendants(child.pid);
+  for (const signal of ['SIGSTOP', 'SIGKILL'])
+    for (const pid of pids)
+      try {
+        process.kill(pid, signal);
+      } catch {
+        // A short command has ended since it was listed.
+      }
+  await waitUntil(() => !pids.some(isRunning), 'the killed processes to end');
+};
+
+const run = async (context: TestContext, invocation: Invocation): Promise<Observation> => {
+  const { cwd, output, options, command, interruption } = invocation;
+  const log = join(dirname(cwd), `log-${invocation.run}`);
+  for (const path of [log, `${log}.hold`]) writeFileSync(path, '');
+  const environment = {
+    SOLVE_LOG: log,
+    SOLVE_RUN: `${invocation.run}`,
+    SOLVE_AFTER: `${interruption?.after ?? ''}`,
+  };
+  // A short TTL shortens the wait after a kill.
+  const words = ['run', '--member-ttl', '12', ...options, '--', ...command];
+  const running = flockstep(context, words, { cwd, environment });
+  const hasEnded = (): boolean => running.child.exitCode !== null;
+  const isDue = (): boolean => existsSync(`${log}.waits`) && isListed(output);
+  await waitUntil(() => hasEnded() || isDue(), 'the end of the run, or a waiting command');
+  const wasInterrupted = !hasEnded();
+  if (wasInterrupted && interruption?.kind === 'kill') await killAll(running);
+  else if (wasInterrupted) running.child.kill('SIGTERM');
+  rmSync(`${log}.hold`);
+  const { status, stderr } = await running.ended;
+  return { started: linesOf(readFileSync(log, 'utf8')), status, wasInterrupted, said: stderr };
+};
+
+export const commandLine = (context: TestContext): Product => ({
+  dryRun: async ({ cwd, options, command }) => {
+    const words = ['run', '--dry-run', '--verbose', ...options, '--', ...command];
+    const { status, stdout, stderr } = await flockstep(context, words, { cwd }).ended;
+    assert.equal(status, 0, stderr);
+    const count = (title: string): number =>
+      linesOf(stderr).filter((line) => line.startsWith(`flockstep: ${title}: `)).length;
+    const commands = linesOf(stdout).map((line) => line.replaceAll("'", '').split(' '));
+    return {
+      due: commands.map((argv) => inputOf(argv, cwd).label),
+      done: count('done'),
+      failed: count('failed'),
+    };
+  },
+  run: (invocation) => run(context, invocation),
+  results: async ({ cwd, output }) => {
+    const words = ['results', '--jsonl', output];
+    const { status, stdout, stderr } = await flockstep(context, words, { cwd }).ended;
+    assert.equal(status, 0, stderr);
+    return linesOf(stdout).map((line): Row => {
+      const row = JSON.parse(line) as { status: Row['status']; last: string; current: string };
+      return { status: row.status, output: row.last, current: row.current === 'yes' };
+    });
+  },
+});

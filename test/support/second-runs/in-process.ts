@@ -1,0 +1,232 @@
+/**
+ * The product inside this process: its parser, inputs, ledger, dry run and results on real files.
+ *
+ * Imitated: the workers, which do what the script would, and a kill, which puts the output directory back as it
+ * was at that moment. The probes of the file system are skipped. It changes the working directory meanwhile.
+ */
+import { cpSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { isCoordination } from '../../../src/cli/job-place.ts';
+import { placementOf } from '../../../src/cli/launcher.ts';
+import { parse } from '../../../src/cli/parse.ts';
+import { latestOfEach } from '../../../src/cli/results.ts';
+import { hostOptions } from '../../../src/cli/run.ts';
+import { settingsOf, type Settings } from '../../../src/cli/settings.ts';
+import { mostSevere } from '../../../src/cli/table.ts';
+import { FileLocks } from '../../../src/fs/locks.ts';
+import { openHost, runMaster } from '../../../src/host.ts';
+import { silentLog } from '../../../src/ports/log.ts';
+import type {
+  Assignment,
+  ShutdownOutcome,
+  WorkerEvents,
+  WorkerPool,
+} from '../../../src/ports/workers.ts';
+import { previewHost } from '../../../src/preview.ts';
+import { expandCommand } from '../../../src/protocol/command.ts';
+import { contentDigest } from '../../../src/protocol/content.ts';
+import { readResults, type ItemResult } from '../../../src/results.ts';
+import { noResult } from '../../../src/runtime/attempt.ts';
+import type { MasterOutcome } from '../../../src/runtime/options.ts';
+import { programsOf } from '../../../src/workers/programs.ts';
+import { isListed } from './sequence.ts';
+import { fails, inputOf, leftBy, versionIn } from './solver.ts';
+import type { Invocation, Observation, Product } from './terms.ts';
+
+const RUN_MS_MAX = 60_000;
+/** Masters watch the registers of killed ones for less than this. Their clocks skip it. */
+const SILENCE_MS = 15_000;
+
+type Execute = (argv: readonly string[]) => Promise<{ line: string; exitStatus: number }>;
+
+class FunctionPool implements WorkerPool {
+  readonly size: number;
+  private readonly execute: Execute;
+  private readonly workers: number[];
+  private events: WorkerEvents | null = null;
+
+  constructor(size: number, execute: Execute) {
+    this.size = size;
+    this.execute = execute;
+    this.workers = Array.from({ length: size }, (_, index) => index + 1);
+  }
+
+  async start(events: WorkerEvents): Promise<void> {
+    this.events = events;
+    for (const worker of this.workers) events.ready(worker);
+  }
+
+  assign(worker: number, assignment: Assignment): void {
+    const startedAt = Date.now();
+    const finish = ({ line, exitStatus }: Awaited<ReturnType<Execute>>): void => {
+      const bytes = Buffer.from(`${line}\n`);
+      this.events?.result({
+        ...noResult(assignment, worker),
+        exitStatus,
+        startedAt,
+        stdout: { bytes: bytes.length, sha256: contentDigest(bytes), truncated: false },
+        stdoutBase64: bytes.toString('base64'),
+      });
+      this.events?.ready(worker);
+    };
+    this.execute(assignment.argv).then(finish, (error) => this.events?.died(String(error)));
+  }
+
+  killAll(): void {}
+
+  async shutdown(): Promise<ShutdownOutcome> {
+    return {
+      clean: true,
+      acknowledged: this.workers,
+      pending: [],
+      quarantinedAcks: 0,
+      communicationErrors: 0,
+      elapsedMs: 0,
+    };
+  }
+}
+
+/** File operations that other threads have begun may still change the tree. */
+const copyAtRest = (from: string, to: string): void => {
+  for (let tries = 1; ; tries += 1) {
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 20);
+    try {
+      return cpSync(from, to, { recursive: true, verbatimSymlinks: true });
+    } catch (error) {
+      if (tries === 5) throw error;
+      rmSync(to, { recursive: true, force: true });
+    }
+  }
+};
+
+class Run {
+  private readonly invocation: Invocation;
+  private readonly settings: Settings;
+  private readonly drain = new AbortController();
+  private readonly now = new AbortController();
+  private readonly started: string[] = [];
+  private interrupting: Promise<void> | null = null;
+  private isKilled = false;
+
+  constructor(invocation: Invocation, settings: Settings) {
+    this.invocation = invocation;
+    this.settings = settings;
+  }
+
+  async observe(followsKill: boolean): Promise<Observation> {
+    const { output } = this.invocation;
+    const ranks = Array.from({ length: this.settings.localMasters }, (_, rank) => rank);
+    const timer = setTimeout(() => this.now.abort(), RUN_MS_MAX);
+    const outcomes = await Promise.all(ranks.map((rank) => this.master(rank, followsKill))).finally(
+      () => clearTimeout(timer),
+    );
+    if (this.isKilled) {
+      rmSync(output, { recursive: true });
+      renameSync(`${output}.killed`, output);
+    }
+    return {
+      started: this.started,
+      status: this.isKilled ? null : mostSevere(outcomes.map(({ exitCode }) => exitCode)),
+      wasInterrupted: this.drain.signal.aborted,
+      said: outcomes.map(({ error }) => error?.message ?? '').join(' '),
+    };
+  }
+
+  private async master(rank: number, followsKill: boolean): Promise<MasterOutcome> {
+    const { settings } = this;
+    const { run } = this.invocation;
+    const options = { ...settings.master, rank };
+    const pool = new FunctionPool(options.workers, (argv) => this.execute(argv));
+    const host = await openHost(hostOptions(settings, silentLog), options, pool);
+    const ports = {
+      ...host,
+      locks: new FileLocks(settings.dir),
+      probes: async () => '',
+      programs: () => programsOf(options.command),
+      // The number of the run stands for the process, so that the masters of earlier runs are gone.
+      identity: { observe: () => ({ ...host.identity.observe(), pid: run }) },
+      isMissing: ({ pid }: { readonly pid: number }) => pid !== run,
+    };
+    let skippedMs = 0;
+    host.clock.now = () => performance.now() + skippedMs;
+    return runMaster(options, ports, {
+      drain: this.drain.signal,
+      now: this.now.signal,
+      onEvent: ({ kind }) => {
+        if (kind === 'waiting' && followsKill) skippedMs = SILENCE_MS;
+      },
+    });
+  }
+
+  private async execute(argv: readonly string[]): ReturnType<Execute> {
+    const { run, cwd, interruption } = this.invocation;
+    const { text, label } = inputOf(argv, cwd);
+    if (!this.isKilled) this.started.push(label);
+    if (interruption !== null && this.started.length > interruption.after)
+      await (this.interrupting ??= this.interrupt());
+    await sleep(0);
+    const isFailure = fails(text, versionIn(cwd));
+    const left = isFailure ? null : leftBy(text);
+    if (left !== null) writeFileSync(join(argv[2] ?? '', 'next'), `${left}\n`);
+    return { line: `${run} ${label}`, exitStatus: isFailure ? 3 : 0 };
+  }
+
+  private async interrupt(): Promise<void> {
+    const { output, interruption } = this.invocation;
+    while (!isListed(output) && !this.now.signal.aborted) await sleep(2);
+    this.isKilled = interruption?.kind === 'kill';
+    if (this.isKilled) copyAtRest(output, `${output}.killed`);
+    this.drain.abort();
+  }
+}
+
+const withSettings = async <T>(
+  { cwd, run, options, command }: Invocation,
+  act: (settings: Settings) => Promise<T>,
+): Promise<T> => {
+  const parsed = parse(['run', ...options, '--', ...command], {});
+  if (parsed.kind !== 'command') throw new Error('the words are no command');
+  const host = { directory: cwd, processors: 2, randomRun: `${run}`, holdsJob: isCoordination };
+  const before = process.cwd();
+  process.chdir(cwd);
+  try {
+    return await act(settingsOf(parsed.parsed, placementOf({}), host));
+  } finally {
+    process.chdir(before);
+  }
+};
+
+export const inProcess = (): Product => {
+  let wasKilled = false;
+  return {
+    dryRun: (invocation) =>
+      withSettings(invocation, async (settings) => {
+        const { master } = settings;
+        const { first, job } = await previewHost(
+          hostOptions(settings, silentLog),
+          master,
+          Infinity,
+        );
+        const commands = first.map((values) => expandCommand(master.command, values));
+        return {
+          due: commands.map((argv) => inputOf(argv, invocation.cwd).label),
+          done: job?.done.length ?? 0,
+          failed: job?.failed.length ?? 0,
+        };
+      }),
+    run: (invocation) =>
+      withSettings(invocation, async (settings) => {
+        const observation = await new Run(invocation, settings).observe(wasKilled);
+        wasKilled = observation.status === null;
+        return observation;
+      }),
+    results: async ({ output }) => {
+      const all: ItemResult[] = [];
+      for await (const result of readResults({ output })) all.push(result);
+      return latestOfEach(all).flatMap(({ status, lastLine, current }) =>
+        status === 'done' || status === 'failed' ? [{ status, output: lastLine, current }] : [],
+      );
+    },
+  };
+};

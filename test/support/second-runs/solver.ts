@@ -1,0 +1,71 @@
+/**
+ * The command of all sequences, `./solve MODE {out} INPUT…`: as a script for real workers, and as functions.
+ *
+ * It prints the number of the run and a label of its input. An input with "bad" before its first "+" fails
+ * under even versions of the script. What follows the first "+" of a file is left in {out}, behind a "=".
+ */
+import { createHash } from 'node:crypto';
+import { existsSync, readFileSync, realpathSync } from 'node:fs';
+import { basename, relative, resolve } from 'node:path';
+
+export const SCRIPT = 'solve';
+
+/** Few, so that contents repeat within a directory and between directories. */
+export const CONTENTS = ['one', 'two', 'bad', 'bad2', 'one+x', 'two+y+x', 'three+bad+z'];
+
+export const scriptText = (version: number): string => `#!/bin/sh
+version=${version}
+out=$2
+shift 2
+text=$*
+label=$text
+if [ -f "$1" ]; then
+  read -r text <"$1"
+  case $text in =*) label=$text ;; *) label="$(realpath --relative-to=. "$1") $text" ;; esac
+fi
+echo "$label" >>"$SOLVE_LOG"
+if [ -n "$SOLVE_AFTER" ] && [ "$(wc -l <"$SOLVE_LOG")" -gt "$SOLVE_AFTER" ]; then
+  : >"$SOLVE_LOG.waits"
+  while [ -e "$SOLVE_LOG.hold" ]; do sleep 0.05; done
+fi
+echo "$SOLVE_RUN $label"
+case \${text%%+*} in *bad*) [ $((version % 2)) = 1 ] || exit 3 ;; esac
+case $text in *+*) echo "=\${text#*+}" >"$out/next" ;; esac
+`;
+
+export const versionIn = (cwd: string): number =>
+  Number(/version=(\d+)/.exec(readFileSync(resolve(cwd, SCRIPT), 'utf8'))?.[1]);
+
+export const fails = (text: string, version: number): boolean =>
+  /^[^+]*bad/.test(text) && version % 2 === 0;
+
+export const leftBy = (text: string): string | null =>
+  text.includes('+') ? `=${text.slice(text.indexOf('+') + 1)}` : null;
+
+const descendantsOf = (text: string): string[] => {
+  const left = leftBy(text);
+  return left === null ? [] : [left, ...descendantsOf(left)];
+};
+
+/** By digest, because a dry run after a kill may name such a file before it is published. */
+const LEFT = new Map(
+  CONTENTS.flatMap(descendantsOf).map((text) => [
+    createHash('sha256').update(`${text}\n`).digest('hex'),
+    text,
+  ]),
+);
+
+/** What the script makes of these words of a command. */
+export const inputOf = (argv: readonly string[], cwd: string): { text: string; label: string } => {
+  const words = argv.slice(3).join(' ');
+  const path = resolve(cwd, words);
+  if (!existsSync(path)) {
+    const text = LEFT.get(basename(path)) ?? words;
+    return { text, label: text };
+  }
+  const text = readFileSync(path, 'utf8').trim();
+  return {
+    text,
+    label: text.startsWith('=') ? text : `${relative(cwd, realpathSync(path))} ${text}`,
+  };
+};
