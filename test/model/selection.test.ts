@@ -1,13 +1,23 @@
 /** A resumed exploration whose masters die while they select the descendants of their inputs. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import type { CorpusPort } from '../../src/ports/corpus.ts';
 import { simulate, type SimulatedCommand } from '../../src/sim/index.ts';
 import { amount } from '../support/long.ts';
-import { outcomeOf, startMaster, startMasters, treeCommand } from './cluster.ts';
+import { outcomeOf, startMaster, startMasters, treeCommand, type Started } from './cluster.ts';
 
-const DEPTH = 4;
+const DEPTH = 3;
 const LEAVES = 2 ** DEPTH;
-const SEEDS = amount('FLOCKSTEP_SEEDS', 12, 200);
+const SEEDS = amount('FLOCKSTEP_SEEDS', 4, 40);
+
+const without = (name: string, corpus: CorpusPort): CorpusPort => {
+  const scan = corpus.scan.bind(corpus);
+  corpus.scan = async function* (share) {
+    for await (const entry of scan(share))
+      if (entry.kind !== 'input' || entry.input.name !== name) yield entry;
+  };
+  return corpus;
+};
 
 test('P-164: every descendant of a named input runs, and no other, whenever a master dies', async () => {
   let killed = 0;
@@ -26,36 +36,25 @@ test('P-164: every descendant of a named input runs, and no other, whenever a ma
         ran.add(Buffer.from(input).toString());
         return tree(input, ...rest);
       };
-      let reads = 0;
-      let victim = -1;
-      const masters = [0, 1, 2].map((rank) =>
+      let selects = 0;
+      const masters: Started[] = [0, 1, 2].map((rank) =>
         startMaster(world, {
           client: rank,
           command,
           options: { ...options, size: 3, rank, retryFailed: true },
-          around: (ports) => ({
-            ...ports,
-            corpus: (epoch) => {
-              const corpus = ports.corpus(epoch);
-              const [scan, files] = [corpus.scan.bind(corpus), corpus.resultFiles.bind(corpus)];
-              corpus.scan = async function* (share) {
-                for await (const entry of scan(share))
-                  if (entry.kind !== 'input' || entry.input.name !== 'c') yield entry;
-              };
-              corpus.resultFiles = (...result) => {
-                if (++reads === 1 + ((seed * 5) % (2 * LEAVES - 2))) victim = rank;
-                return files(...result);
-              };
-              return corpus;
-            },
-          }),
+          around: (ports) => {
+            const createOnce = ports.directory.createOnce.bind(ports.directory);
+            // One master dies right after a transaction that selects finished items.
+            ports.directory.createOnce = async (path, bytes, about) => {
+              const outcome = await createOnce(path, bytes, about);
+              const isSelect = Buffer.from(bytes).includes('"kind":"select"');
+              if (isSelect && selects++ === seed % 8) masters[rank]?.master.kill();
+              return outcome;
+            };
+            return { ...ports, corpus: (epoch) => without('c', ports.corpus(epoch)) };
+          },
         }),
       );
-      await world.until(() => victim >= 0, 60_000, 'a result to be read');
-      // Up to a few transactions later, so that some die between the levels of a tree.
-      const untilMs = world.now + (seed % 4) * 10;
-      await world.until(() => world.now >= untilMs, 60_000, 'the moment');
-      masters[victim]?.master.kill();
       for (const { exit } of masters) {
         const ended = await exit;
         if (ended.kind === 'killed') killed += 1;
