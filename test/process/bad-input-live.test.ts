@@ -80,7 +80,7 @@ const IN_PLACE: Readonly<Record<string, Mutation>> = {
     writeFileSync(path, text, 'latin1');
   },
   'another version': (path, good) =>
-    writeFileSync(path, good.toString('latin1').replaceAll('frame-v4', 'frame-v9'), 'latin1'),
+    writeFileSync(path, good.toString('latin1').replaceAll('frame-v5', 'frame-v9'), 'latin1'),
   'flipped bytes': (path, good) => {
     const bytes = Buffer.from(good);
     for (const at of [100, 4196]) bytes[at] = (bytes[at] as number) ^ 1;

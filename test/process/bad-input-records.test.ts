@@ -198,7 +198,7 @@ const KINDS: readonly Kind[] = [
           path,
           good
             .toString('latin1')
-            .replaceAll('{"schema":"flockstep-frame-v4",', '{"rank":0,"rank":0,'),
+            .replaceAll('{"schema":"flockstep-frame-v5",', '{"rank":0,"rank":0,'),
           'latin1',
         ),
       oversized: oversized(2 * 16 * MIB + 4096),
@@ -226,8 +226,11 @@ const KINDS: readonly Kind[] = [
   },
   {
     name: 'a stored input',
+    // A copy that was cut short is made again from the list.
     mutations: {
-      ...PLAIN,
+      ...Object.fromEntries(
+        Object.entries(PLAIN).filter(([name]) => !/truncated|empty/.test(name)),
+      ),
       oversized: (path) => appendFileSync(path, 'more'),
     },
     path: (ground) => {
@@ -283,10 +286,11 @@ const checkKind = async (t: TestContext, kind: Kind, template: Ground): Promise<
     const good = spoil(path, mutation);
     const words = jobWords(ground);
     const isHere = index > 0 && !isLong && kind.isShown !== true;
-    // One of them meets two masters; the code is the same on both.
+    // One of them meets two masters; the code is the same on both. A single master reads no copy of an input.
+    const isStored = kind.name === 'a stored input';
     const ends = isHere
       ? [await masterHere(ground, words)]
-      : await allEnded(masters(t, ground, { ...words, size: index === 0 ? 2 : 1 }));
+      : await allEnded(masters(t, ground, { ...words, size: index === 0 || isStored ? 2 : 1 }));
     assertNamed(ends, path, name);
     if (index > 1) return;
     if (index === 0 || kind.away === null) putBack(path, good);
