@@ -285,9 +285,9 @@ const checkKind = async (t: TestContext, kind: Kind, template: Ground): Promise<
     const path = kind.path(ground);
     const good = spoil(path, mutation);
     const words = jobWords(ground);
-    const isHere = index > 0 && !isLong && kind.isShown !== true;
-    // One of them meets two masters; the code is the same on both. A single master reads no copy of an input.
     const isStored = kind.name === 'a stored input';
+    const isHere = index > 0 && !isLong && kind.isShown !== true && !isStored;
+    // One of them meets two masters; the code is the same on both. A single master reads no copy of an input.
     const ends = isHere
       ? [await masterHere(ground, words)]
       : await allEnded(masters(t, ground, { ...words, size: index === 0 || isStored ? 2 : 1 }));
