@@ -281,7 +281,7 @@ const publishTwice = async (world: SimulatedWorld): Promise<void> => {
   const other = helper.ports.corpus(EPOCH);
   assert.equal(await other.publish(ITEM, 1, digest), 'published');
   assert.equal(await other.publish(ITEM, 1, digest), 'published');
-  assert.equal(await other.publish(ITEM, 1, 'f'.repeat(64)), 'duplicate');
+  await assert.rejects(other.publish(ITEM, 1, 'f'.repeat(64)), { code: 'E_RECORD' });
   assert.equal(await other.publish(ITEM, 2, 'f'.repeat(64)), 'missing');
   assert.deepEqual(await other.resultFiles(ITEM, 1, digest), files);
   await other.discard(ITEM, 1);
