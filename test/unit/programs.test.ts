@@ -15,13 +15,22 @@ test('scripts and binaries count wherever the command names them; data files do 
     rmSync(place, { recursive: true, force: true });
   });
   writeFileSync('solve', 'echo\n', { mode: 0o755 });
-  for (const name of ['step.py', 'plain', 'my step.R', 'log', 'data.csv']) writeFileSync(name, 'x\n');
+  for (const name of ['step.py', 'plain', 'my step.R', 'log', 'data.csv'])
+    writeFileSync(name, 'x\n');
   writeFileSync('tool', '#!/bin/sh\n');
   const named = async (...command: string[]): Promise<string[]> =>
     (await programsOf(command)).map(({ name }) => name);
   assert.deepEqual(await named('./solve', 'data.csv', '{}'), ['./solve']);
   assert.deepEqual(await named('sh', '-e', 'plain', 'log'), ['sh', 'plain']);
-  assert.deepEqual(await named('./solve', '--hook=tool', 'my step.R'), ['./solve', 'tool', 'my step.R']);
-  assert.deepEqual(await named('sh', '-c', './solve "$1"|step.py >>log'), ['sh', './solve', 'step.py']);
+  assert.deepEqual(await named('./solve', '--hook=tool', 'my step.R'), [
+    './solve',
+    'tool',
+    'my step.R',
+  ]);
+  assert.deepEqual(await named('sh', '-c', './solve "$1"|step.py >>log'), [
+    'sh',
+    './solve',
+    'step.py',
+  ]);
   assert.deepEqual(await named('{}', 'missing.py', '/dev/zero'), []);
 });
