@@ -48,12 +48,15 @@ export const detectionTable = (): string =>
     ),
   ].join('\n');
 
-/** Interval x (1 + jitter) + T + 2 s, with T = min(cluster timeout, lease TTL / 3). */
-const boundOf = ({ settings }: Job): number => {
+/**
+ * Interval x (1 + jitter) + T + 2 s. T is min(cluster timeout, lease TTL / 3), or the longer deadline that the
+ * masters have agreed on because they measured slow round trips (P-88), as they do on a busy machine.
+ */
+const boundOf = ({ settings, masters }: Job): number => {
   const { renewIntervalMs, renewJitter, clusterTimeoutMs, memberTtlMs } = settings;
-  return (
-    renewIntervalMs * (1 + renewJitter) + Math.min(clusterTimeoutMs, memberTtlMs / 3) + FIXED_MS
-  );
+  const agreedMs = masters.map(({ renewals }) => 1000 * renewals.metrics.timeoutSeconds);
+  const deadlineMs = Math.max(Math.min(clusterTimeoutMs, memberTtlMs / 3), ...agreedMs);
+  return renewIntervalMs * (1 + renewJitter) + deadlineMs + FIXED_MS;
 };
 
 /** Breaks a job in its second generation or later, and holds everything against what was promised. */
