@@ -164,8 +164,10 @@ export class ViewChange {
   }
 
   private isCoolingDown(now: number): boolean {
-    const { cause } = this.context.membership.view;
-    if (cause.kind === 'founded' || this.openSinceMs === null) return false;
+    const { kind, joined, left, evicted } = this.context.membership.view.cause;
+    if (kind === 'founded' || this.openSinceMs === null) return false;
+    // If each renewal timed out, a wait after every repeated proof would never end.
+    if (joined.length + left.length + evicted.length === 0) return false;
     const openingMs = this.openSinceMs - this.openedFromMs;
     return now - this.openSinceMs < Math.min(COOLDOWN_MS_MAX, COOLDOWN_FACTOR * openingMs);
   }

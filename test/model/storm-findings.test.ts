@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { layout } from '../../src/records/index.ts';
 import { SHARED_ROOT, SeededRandom, simulate, type SimulatedWorld } from '../../src/sim/index.ts';
-import type { MasterExit } from '../../src/sim/index.ts';
+import { NO_FAULTS, type MasterExit } from '../../src/sim/index.ts';
 import type { MasterOutcome } from '../../src/members/index.ts';
 import { Storm, type StormMaster } from '../support/storm-world.ts';
 
@@ -70,6 +70,26 @@ test('P-193: who is taken in while it sleeps, and dropped before it wakes, is no
     assert.deepEqual(ends.map(endOf), ['0 ', '0 ', '0 ']);
     assertDone(storm);
   }));
+
+test('P-192: root can leave although every renewal times out', () => {
+  const rewrites = { probability: 1, minMs: 150, maxMs: 170 };
+  const visibility = { ...NO_FAULTS.visibility, rewrites };
+  const faults = { latencyMs: { min: 30, max: 50 }, visibility };
+  return simulate({ seed: 164, clients: 2, faults }, async (world) => {
+    const storm = storming(world);
+    const root = storm.start({ size: 2, rank: 0 }, { client: 0 });
+    storm.start({ size: 2, rank: 1 }, { client: 1 });
+    await world.until(() => storm.executions.length > 0, 20_000, 'work has begun');
+    storm.start({ join: { anyRun: true }, size: 1, rank: null }, { client: 1 });
+    await world.until(() => storm.newestView() === 2, 20_000, 'the joiner is admitted');
+    root.leave.abort();
+    await world.until(() => root.hasEnded, 60_000, 'root has left');
+    assert.equal(storm.views()[2]?.length, 3, 'a renewal has timed out before');
+    const ends = await Promise.all(storm.masters.map(({ exit }) => exit));
+    assert.deepEqual(ends.map(endOf), ['75 E_INTERRUPTED', '0 ', '0 ']);
+    assertDone(storm);
+  });
+});
 
 /** Of a view: this master has said that it holds its lock, and does. */
 const holds = (world: SimulatedWorld, { master }: StormMaster, view: number): boolean => {
