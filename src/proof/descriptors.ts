@@ -24,6 +24,23 @@ const CLOSE_GRACE_MS = 1000;
 /** Longest sleep between attempts to open a file that another client has just created. */
 const BACKOFF_MS_MAX = 50;
 
+/**
+ * A master's lock calls are performed in order, so the ledger's calls would wait for seconds if a
+ * proof among hundreds of clients queued all of its own at once [P-175].
+ */
+const CALLS_AT_ONCE = 4;
+
+/** Makes a lock call for each item, a few at a time. */
+export const callForEach = async <T, R>(
+  items: readonly T[],
+  call: (item: T) => Promise<R>,
+): Promise<R[]> => {
+  const results: R[] = [];
+  for (let at = 0; at < items.length; at += CALLS_AT_ONCE)
+    results.push(...(await Promise.all(items.slice(at, at + CALLS_AT_ONCE).map(call))));
+  return results;
+};
+
 export const sameFile = (left: FileIdentity, right: FileIdentity): boolean =>
   left.device === right.device && left.inode === right.inode;
 
@@ -198,21 +215,22 @@ export class ProofDescriptors {
 
   /**
    * Closes all open descriptors and runs `also`. Ignores errors, because the outcome is already
-   * decided.
+   * decided. The closing goes on in the background if it outlasts the grace period.
    */
   async closeAll(also: () => Promise<void>): Promise<void> {
     const { clock } = this.#sources;
-    const bounded = boundedBy(clock, clock.now() + CLOSE_GRACE_MS);
-    const quietly = async (operation: () => Promise<void>): Promise<void> => {
+    const quietly = async (operation: () => Promise<unknown>): Promise<void> => {
       try {
-        await bounded('closing', operation);
+        await boundedBy(clock, clock.now() + CLOSE_GRACE_MS)('closing', operation);
       } catch (error) {
         if (mustPropagate(error)) throw error;
       }
     };
     this.#isOver = true;
-    const closings = [...this.#open].map((each) => quietly(() => each.close()));
+    const open = [...this.#open];
     this.#open.clear();
-    await Promise.all([...closings, quietly(also)]);
+    const closeEach = (): Promise<unknown> =>
+      callForEach(open, (each) => quietly(() => each.close()));
+    await Promise.all([quietly(closeEach), quietly(also)]);
   }
 }

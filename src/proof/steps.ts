@@ -36,7 +36,13 @@ import {
   mustPropagate,
   type Bounded,
 } from '../ports/containment.ts';
-import { ProofDescriptors, sameFile, stateOf, type ProvedFiles } from './descriptors.ts';
+import {
+  callForEach,
+  ProofDescriptors,
+  sameFile,
+  stateOf,
+  type ProvedFiles,
+} from './descriptors.ts';
 import { retryProofStep } from '../ports/retry-policy.ts';
 import {
   createNonceFiles,
@@ -260,10 +266,10 @@ export class ProofSteps {
     const { locks } = progress;
     await this.#sweep(progress);
     const root = opened(this.#root);
-    const opening = locks.map(async ({ file }) => {
+    const opening = callForEach(locks, async ({ file }) => {
       this.#locks.set(file, await this.#descriptors.openLock(root, file));
     });
-    [this.#free] = await Promise.all([this.#descriptors.openFreeLock(rank), ...opening]);
+    [this.#free] = await Promise.all([this.#descriptors.openFreeLock(rank), opening]);
   }
 
   /** Only the first proof of a view sweeps: a later one would remove files that renewals keep. */
@@ -284,14 +290,14 @@ export class ProofSteps {
   async #contend(progress: Progress): Promise<undefined> {
     const { rank } = this.#input;
     const others = progress.locks.filter(({ holder }) => holder !== rank);
-    const tries = others.map(async (lock) => {
+    const tries = await callForEach(others, async (lock) => {
       const descriptor = this.#lockOf(lock);
       const outcome = await this.#tryExclusive(descriptor);
       // Release a wrongly granted lock at once.
       if (outcome.kind === 'acquired') await this.#descriptors.close(descriptor);
       return { lock, outcome };
     });
-    for (const { lock, outcome } of await Promise.all(tries)) {
+    for (const { lock, outcome } of tries) {
       if (outcome.kind === 'acquired') throw lockError(LOCK_FAILURES.granted(lock.holder));
       if (outcome.kind === 'failed') throw lockError(LOCK_FAILURES.contending(stateOf(outcome)));
     }

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { SHARDS_MAX } from '../../src/records/index.ts';
-import type { MasterPorts } from '../../src/ports/index.ts';
+import type { LockDescriptor, MasterPorts } from '../../src/ports/index.ts';
 import { simulate, type SimulatedWorld } from '../../src/sim/index.ts';
 import { isLong } from '../support/long.ts';
 import { byKind, type Kinds } from './counting.ts';
@@ -116,6 +116,42 @@ test('P-175: commands begin while the lock of the next view is proved', () =>
     assert.ok(crowd.starts.length - before >= 4, `${crowd.starts.length - before} commands`);
     await crowd.ended();
     assert.equal(crowd.starts.length, 200);
+  }));
+
+/** Reports after each call how many calls on the proof's lock files are unanswered. */
+const watchingLocks = (ports: MasterPorts, report: (count: number) => void): MasterPorts => {
+  let count = 0;
+  const counted = <T>(call: Promise<T>): Promise<T> => {
+    report((count += 1));
+    return call.finally(() => (count -= 1));
+  };
+  const anchor = ports.locks.anchor.bind(ports.locks);
+  ports.locks.anchor = async (...about) => {
+    const root = await anchor(...about);
+    const openLock = async (name: string): Promise<LockDescriptor> => {
+      const lock = await counted(root.openLock(name));
+      return {
+        identity: lock.identity,
+        read: () => counted(lock.read()),
+        tryExclusive: () => counted(lock.tryExclusive()),
+        close: () => counted(lock.close()),
+      };
+    };
+    return { ...root, openLock };
+  };
+  return ports;
+};
+
+test("P-175: a proof queues few lock calls at a time, so that the ledger's calls pass between them", () =>
+  inWorld(async (world) => {
+    const counts: number[] = [];
+    const around = (ports: MasterPorts, client: number): MasterPorts =>
+      client === 0 ? watchingLocks(ports, (count) => counts.push(count)) : ports;
+    const crowd = new Crowd(world, { items: 1, itemMs: 100, around });
+    crowd.found(12);
+    await crowd.ended();
+    assert.ok(counts.length >= 4 * 12, `${counts.length} calls`);
+    assert.equal(Math.max(...counts), 4);
   }));
 
 test(
