@@ -33,7 +33,9 @@ const SHARED = join(compiled, 'cli/signals.js');
 const UNTOLD = /schemaPath:"[^"]*",keyword:"[^"]*",params:\{.*?\},(?=message:)/g;
 
 /** A validator is long, and few of them are used in a job: each is compiled when it is first asked. */
-const compiledLate = async (path, text) => {
+const compiledLate = async (path, module) => {
+  const [kind = ''] = /^export const [A-Z_]+ = \{ schema: .*$/m.exec(module) ?? [];
+  const text = module.replace(kind, '');
   const names = [...text.matchAll(/^export const (\w+)/gm)].map((match) => match[1]);
   const body = `${text.replaceAll(/^export /gm, '')}\nreturn { ${names.join(', ')} };`;
   const { code } = await transform(body, { minify: true });
@@ -41,7 +43,8 @@ const compiledLate = async (path, text) => {
   return `import { compileFunction } from 'node:vm';
 let own;
 const load = () => (own ??= compileFunction(${JSON.stringify(code.replaceAll(UNTOLD, ''))}, [], ${options})());
-${names.map((name) => `export const ${name} = (value) => load().${name}(value);`).join('\n')}`;
+${names.map((name) => `export const ${name} = (value) => load().${name}(value);`).join('\n')}
+${kind}`;
 };
 
 /** Part of each program: the trace of an error that nobody caught says from which module each line is. */

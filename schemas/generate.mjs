@@ -50,6 +50,16 @@ function assertClosed(node, path) {
   for (const [key, child] of Object.entries(node)) assertClosed(child, `${path}/${key}`);
 }
 
+/** The RecordKind of a sealed record, which is written in the version that `$id` names. */
+function kindOf(name, { $id }) {
+  const typeName = pascal(name);
+  const constant = name.toUpperCase().replaceAll('-', '_');
+  return `
+import type { RecordKind } from '../envelope.ts';
+export const ${constant}: RecordKind<${typeName}> = { schema: '${$id}', is: is${typeName}, why: why${typeName} };
+`;
+}
+
 async function generate(name) {
   const schema = JSON.parse(readFileSync(`${schemaDirectory}${name}.json`, 'utf8'));
   assertClosed(schema, name);
@@ -70,6 +80,7 @@ async function generate(name) {
     .replace(/export const validate = (\w+);\n?/, '')
     .replace(/export default (\w+);\n?/, '')
     .trim();
+  const isSealed = schema.properties?.schema && schema.properties.digest;
   return `// @ts-nocheck
 /* eslint-disable */
 ${types.trim()}
@@ -85,7 +96,7 @@ export const why${typeName} = (): string => {
   const first = ${main}.errors?.[0];
   return first ? \`\${first.instancePath || '/'} \${first.message ?? ''}\` : '';
 };
-`;
+${isSealed ? kindOf(name, schema) : ''}`;
 }
 
 /** The header holds a digest of all that the output depends on, so that a build skips unchanged files. */

@@ -73,7 +73,6 @@ export {
   compactionBound,
   JOURNAL_START,
   type JournalPosition,
-  LIFE,
   snapshotLine,
 } from './rules/replier/journal.ts';
 export {

@@ -27,9 +27,9 @@ import type {
   SegmentHandle,
   SegmentName,
 } from '../ports/journal.ts';
-import { LIFE } from './rules/replier/journal.ts';
 import { groupBytes, readSegment } from './rules/segment.ts';
 import { sealRecord } from '../records/envelope.ts';
+import { CALL_LIFE } from '../records/generated/call-life.ts';
 
 /**
  * The steps of the journal's writes, in order, so that a test can stop the process at each. The
@@ -143,7 +143,7 @@ export class Journal implements JournalPort {
     const life = Math.max(lives.at(-1) ?? 0, segments.at(-1)?.life ?? 0) + 1;
     if (life > LIFE_MAX) throw this.#recordError(`has a life number above ${LIFE_MAX}`);
     this.#reach('life.begin');
-    const record = sealRecord({ schema: LIFE.schema, life, incarnation });
+    const record = sealRecord({ schema: CALL_LIFE.schema, life, incarnation });
     if (!(await this.#files.createLife(life, record))) throw this.#evicted(life);
     this.#reach('life.made');
     this.#checkFence(life);

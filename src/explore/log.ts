@@ -11,13 +11,14 @@ import type { Clock } from '../ports/clock.ts';
 import type { SharedDirectory } from '../ports/directory.ts';
 import { readRecord, withRemedy } from '../ports/record-reader.ts';
 import { withRetry } from '../ports/retry-policy.ts';
-import { COVERAGE, COVERAGE_BYTES_MAX, type CoverageEntry } from '../records/exploration/entry.ts';
+import { COVERAGE_BYTES_MAX, type CoverageEntry } from '../records/exploration/entry.ts';
 import { sealedDigest, sealRecord } from '../records/envelope.ts';
 import { FlockstepError, isFlockstepError } from '../records/errors.ts';
 import { invariant } from '../records/assert.ts';
 import { layout } from '../records/layout.ts';
 import { highestNumber, TRANSACTION_NAME } from '../records/segment.ts';
 import { CoverageMap } from './rules/coverage-map.ts';
+import { COVERAGE } from '../records/generated/coverage.ts';
 
 export const SEGMENT_ENTRIES = 256;
 /** Reading a long log yields to timers at this interval. */

@@ -11,14 +11,8 @@
  * in the first proof of a view the lowest rank removes every name that no member announced. Nonces
  * are never written to the lock file.
  */
-import {
-  openRecord,
-  openText,
-  sealRecord,
-  sealText,
-  type RecordKind,
-} from '../records/envelope.ts';
-import { isNonce, whyNonce, type Nonce } from '../records/generated/nonce.ts';
+import { openRecord, openText, sealRecord, sealText } from '../records/envelope.ts';
+import { NONCE, type Nonce } from '../records/generated/nonce.ts';
 import { layout } from '../records/layout.ts';
 import { REGISTER_PAGE_BYTES, REGISTER_TAIL_MODULUS } from '../records/limits.ts';
 import type { Way } from './rules/phases.ts';
@@ -28,11 +22,6 @@ import type { RegisterWriter, SharedDirectory } from '../ports/directory.ts';
 import type { Random } from '../ports/random.ts';
 import { describe, mustPropagate, type Bounded } from '../ports/containment.ts';
 
-export const NONCE: RecordKind<Nonce> = {
-  schema: 'flockstep-nonce-v1',
-  is: isNonce,
-  why: whyNonce,
-};
 export const NONCE_BYTES = 16;
 export const NONCE_FILE_BYTES_MAX = 2 * REGISTER_PAGE_BYTES + REGISTER_TAIL_MODULUS;
 /** The names that a sweep may remove. This excludes a client's own files, such as `.nfs…`. */

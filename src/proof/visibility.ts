@@ -25,7 +25,8 @@ import {
   type VisibilityStep,
 } from './rules/visibility.ts';
 import { describe, mustPropagate } from '../ports/containment.ts';
-import { NONCE, NONCE_FILE_BYTES_MAX, NONCE_BYTES, nonceIn, nonceLine } from './nonce-files.ts';
+import { NONCE_FILE_BYTES_MAX, NONCE_BYTES, nonceIn, nonceLine } from './nonce-files.ts';
+import { NONCE } from '../records/generated/nonce.ts';
 
 const POLL_MS_MAX = 10;
 

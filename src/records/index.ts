@@ -55,6 +55,7 @@ export {
 } from './findings/mount-findings.ts';
 export { type AgentMessage, isAgentMessage, whyAgentMessage } from './generated/agent-message.ts';
 export type { AgentRequest } from './generated/agent-request.ts';
+export { CALL_LIFE } from './generated/call-life.ts';
 export type { Call } from './generated/call.ts';
 export { type Collection, isCollection } from './generated/collection.ts';
 export { type Doctor, isDoctor } from './generated/doctor.ts';

@@ -7,19 +7,14 @@
  * The record holds the beginning of each output stream. `truncated` means that there was more, and
  * `file` says where more of it is kept. `bytes` and `sha256` cover the whole stream.
  */
-import { openRecord, sealRecord, type Opened, type RecordKind } from './envelope.ts';
+import { openRecord, sealRecord, type Opened } from './envelope.ts';
 import type { AttemptResult, Parameters } from './items/item.ts';
-import { isResult, whyResult, type Result } from './generated/result.ts';
+import { isResult, RESULT, type Result } from './generated/result.ts';
 import { lastLineOfCut, tailOf } from './output-cut.ts';
 import { outputLayout } from './output-layout.ts';
 import { lastLine } from './error-text.ts';
 
-export const RESULT: RecordKind<Result> = {
-  schema: 'flockstep-result-v3',
-  is: isResult,
-  why: whyResult,
-};
-export type { Result };
+export { RESULT, type Result };
 
 /**
  * The largest sealed result: OUTPUT_FILES_MAX files with digests (140 MiB), their names

@@ -6,14 +6,13 @@ import { describe, it, type TestContext } from 'node:test';
 import {
   commitLine,
   JOURNAL_START,
-  LIFE,
   snapshotLine,
   postedLine,
   settledLine,
   emptyTable,
   type Change,
 } from '../../src/calls/index.ts';
-import { sealRecord, sealText } from '../../src/records/index.ts';
+import { sealRecord, sealText, CALL_LIFE } from '../../src/records/index.ts';
 import { clientOf, sessionOf, slotOf } from '../calls/journal-changes.ts';
 import { golden } from '../support/golden.ts';
 import { callOf, EPOCH, INCARNATION, SESSION } from '../support/inspect-records.ts';
@@ -90,7 +89,10 @@ describe('journals of calls', () => {
 
   it('the record of a life', async (context) => {
     const path = join(scratch(context), '4.json');
-    writeFileSync(path, sealRecord({ schema: LIFE.schema, life: 3, incarnation: INCARNATION }));
+    writeFileSync(
+      path,
+      sealRecord({ schema: CALL_LIFE.schema, life: 3, incarnation: INCARNATION }),
+    );
     const file = await lookedAt(context, path);
     golden(context, file.headline);
     assert.deepEqual([file.exitCode, file.findings], [1, ['is named life 4']]);

@@ -6,9 +6,9 @@
  * The seal detects damage only. For authenticity, see authentication.ts.
  */
 import { hash } from 'node:crypto';
-import { openText, sealText, type Opened, type RecordKind } from '../../records/envelope.ts';
-import { isCall, whyCall, type Call } from '../../records/generated/call.ts';
-import { isReply, whyReply, type Reply } from '../../records/generated/reply.ts';
+import { openText, sealText, type Opened } from '../../records/envelope.ts';
+import { CALL, type Call } from '../../records/generated/call.ts';
+import { REPLY, type Reply } from '../../records/generated/reply.ts';
 import { isReplyBody, type ReplyBody } from '../../records/generated/reply-body.ts';
 
 export type { Call, Reply, ReplyBody };
@@ -18,13 +18,6 @@ export type OpenedReply = Omit<Reply, 'digest'>;
 export type CallStep = Call['steps'][number];
 export type StepResult = ReplyBody['results'][number];
 export type ReplyHeader = NonNullable<Reply['header']>;
-
-export const CALL: RecordKind<Call> = { schema: 'flockstep-call-v1', is: isCall, why: whyCall };
-export const REPLY: RecordKind<Reply> = {
-  schema: 'flockstep-reply-v1',
-  is: isReply,
-  why: whyReply,
-};
 
 export const RPC_VERSION = 2;
 /** The RPC program number: 0x20 and 'FLK', in RFC 5531's range for users. */

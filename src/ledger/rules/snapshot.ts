@@ -18,8 +18,8 @@
  */
 import { createHash, type Hash } from 'node:crypto';
 import { check } from '../../records/assert.ts';
-import { openText, sealRecord, type RecordKind } from '../../records/envelope.ts';
-import { isSnapshot, whySnapshot, type Snapshot } from '../../records/generated/snapshot.ts';
+import { openText, sealRecord } from '../../records/envelope.ts';
+import { SNAPSHOT, type Snapshot } from '../../records/generated/snapshot.ts';
 import {
   isSnapshotItem,
   whySnapshotItem,
@@ -33,11 +33,7 @@ import { MARK_BYTES } from './row-mark.ts';
 import { segmentStart } from '../../records/segment.ts';
 import { upgradeDoneRows, type DoneRows } from '../../records/legacy/snapshot-rows.ts';
 
-export const SNAPSHOT: RecordKind<Snapshot> = {
-  schema: 'flockstep-snapshot-v6',
-  is: isSnapshot,
-  why: whySnapshot,
-};
+export { SNAPSHOT };
 
 const ID_BYTES = 32;
 const TOKEN_END = ID_BYTES + 4;

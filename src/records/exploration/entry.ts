@@ -1,18 +1,11 @@
 /** The entries of the coverage log (explore/log.ts), and the figures that users see of them. */
-import type { RecordKind } from '../envelope.ts';
-import { isCoverage, whyCoverage, type Coverage } from '../generated/coverage.ts';
+import type { Coverage } from '../generated/coverage.ts';
 import type { Status } from '../generated/status.ts';
 
 export type CoverageEntry = Coverage;
 export type KeptInput = Coverage['inputs'][number];
 export type CoverageTotals = Coverage['totals'];
 export type Campaign = NonNullable<Status['campaign']>;
-
-export const COVERAGE: RecordKind<Coverage> = {
-  schema: 'flockstep-coverage-v1',
-  is: isCoverage,
-  why: whyCoverage,
-};
 
 export const COVERAGE_BYTES_MAX = 256 * 1024 * 1024;
 export const ENTRY_INPUTS_MAX = 1024;

@@ -7,11 +7,9 @@
  *
  * Not guaranteed: that it is true, current or consistent with other records; `verify` checks that.
  */
-import { CALL, REPLY } from '../../calls/rules/envelope.ts';
-import { COMMIT, LIFE, SNAPSHOT } from '../../calls/rules/replier/journal.ts';
-import { COVERAGE, COVERAGE_BYTES_MAX } from '../../records/exploration/entry.ts';
+import { COVERAGE_BYTES_MAX } from '../../records/exploration/entry.ts';
 import { openRecord, openText, type RecordKind } from '../../records/envelope.ts';
-import { isNonce, whyNonce, type Nonce } from '../../records/generated/nonce.ts';
+import { NONCE } from '../../records/generated/nonce.ts';
 import {
   EVIDENCE_BYTES_MAX,
   RECORD_BYTES_MAX,
@@ -73,6 +71,12 @@ import {
 import { fact, type InspectContext, type Description } from './inspection.ts';
 import { plural, printable } from '../../records/text/words.ts';
 import { readableVersions } from '../../records/legacy/versions.ts';
+import { CALL } from '../../records/generated/call.ts';
+import { REPLY } from '../../records/generated/reply.ts';
+import { CALL_COMMIT } from '../../records/generated/call-commit.ts';
+import { CALL_LIFE } from '../../records/generated/call-life.ts';
+import { CALL_SNAPSHOT } from '../../records/generated/call-snapshot.ts';
+import { COVERAGE } from '../../records/generated/coverage.ts';
 
 /** Larger files are not read. The largest record is a journal with many sessions. */
 export const INSPECT_BYTES_MAX = 256 * 1024 * 1024;
@@ -95,8 +99,6 @@ interface Row {
   /** Returns the description, or the reason why the record cannot be opened. */
   readonly describe: (bytes: Uint8Array, context: InspectContext) => Description | string;
 }
-
-const NONCE: RecordKind<Nonce> = { schema: 'flockstep-nonce-v1', is: isNonce, why: whyNonce };
 
 type Describe<T> = (record: T, context: InspectContext) => Description;
 
@@ -179,9 +181,9 @@ const ROWS: ReadonlyMap<string, Row> = new Map<string, Row>([
   ...sealed('endings of a ledger segment', ENDINGS, describeEndings, TRANSACTION_BYTES_MAX),
   ...sealed('evidence', EVIDENCE, describeEvidence, EVIDENCE_BYTES_MAX),
   ...sealed('result', RESULT, describeResult, RESULT_BYTES_MAX),
-  ...sealed('life of a journal', LIFE, describeLife),
-  [COMMIT.schema, JOURNAL_ROW],
-  [SNAPSHOT.schema, JOURNAL_ROW],
+  ...sealed('life of a journal', CALL_LIFE, describeLife),
+  [CALL_COMMIT.schema, JOURNAL_ROW],
+  [CALL_SNAPSHOT.schema, JOURNAL_ROW],
   ['flockstep-call-outbox-session-v1', OUTBOX_ROW],
   ['flockstep-call-outbox-posted-v1', OUTBOX_ROW],
   ['flockstep-call-outbox-settled-v1', OUTBOX_ROW],

@@ -7,35 +7,10 @@
  * the previous line. A damaged line's successor therefore shows what was lost. The seal detects
  * damage but not forgery: writers to the journal are trusted.
  */
-import { sealText, type RecordKind } from '../../../records/envelope.ts';
-import {
-  isCallCommit,
-  whyCallCommit,
-  type CallCommit,
-} from '../../../records/generated/call-commit.ts';
-import { isCallLife, whyCallLife, type CallLife } from '../../../records/generated/call-life.ts';
-import {
-  isCallSnapshot,
-  whyCallSnapshot,
-  type CallSnapshot,
-} from '../../../records/generated/call-snapshot.ts';
+import { sealText } from '../../../records/envelope.ts';
+import { CALL_COMMIT } from '../../../records/generated/call-commit.ts';
+import { CALL_SNAPSHOT } from '../../../records/generated/call-snapshot.ts';
 import type { CallTable, Change } from './table.ts';
-
-export const COMMIT: RecordKind<CallCommit> = {
-  schema: 'flockstep-call-commit-v1',
-  is: isCallCommit,
-  why: whyCallCommit,
-};
-export const SNAPSHOT: RecordKind<CallSnapshot> = {
-  schema: 'flockstep-call-snapshot-v1',
-  is: isCallSnapshot,
-  why: whyCallSnapshot,
-};
-export const LIFE: RecordKind<CallLife> = {
-  schema: 'flockstep-call-life-v1',
-  is: isCallLife,
-  why: whyCallLife,
-};
 
 /** The clients, sessions and procedures that a line changes. */
 export interface LineScope {
@@ -95,7 +70,7 @@ export const scopeOf = (changes: readonly Change[]): LineScope => {
 export const commitLine = (before: JournalPosition, changes: readonly Change[]): JournalLine => {
   const position = { number: before.number + 1, scope: scopeOf(changes) };
   const line = sealText({
-    schema: COMMIT.schema,
+    schema: CALL_COMMIT.schema,
     number: position.number,
     scope: position.scope,
     previous: before,
@@ -111,7 +86,7 @@ export const commitLine = (before: JournalPosition, changes: readonly Change[]):
 export const snapshotLine = (before: JournalPosition, table: CallTable): JournalLine => {
   const position = { number: before.number + 1, scope: NOTHING };
   const line = sealText({
-    schema: SNAPSHOT.schema,
+    schema: CALL_SNAPSHOT.schema,
     number: position.number,
     life: table.life,
     clientsMade: table.clientsMade,

@@ -11,13 +11,11 @@
  * line is entirely unreadable, all sessions are dropped and the procedures' states are kept.
  */
 import { openText } from '../../../records/envelope.ts';
-import type { CallCommit } from '../../../records/generated/call-commit.ts';
-import type { CallSnapshot } from '../../../records/generated/call-snapshot.ts';
+import { CALL_COMMIT, type CallCommit } from '../../../records/generated/call-commit.ts';
+import { CALL_SNAPSHOT, type CallSnapshot } from '../../../records/generated/call-snapshot.ts';
 import {
-  COMMIT,
   JOURNAL_START,
   NOTHING,
-  SNAPSHOT,
   scopeOf,
   type JournalPosition,
   type LineScope,
@@ -74,16 +72,16 @@ type Item =
   | { readonly kind: 'commit'; readonly line: number; readonly value: CallCommit }
   | ({ readonly kind: 'damaged' } & DamagedLine);
 
-const SNAPSHOT_HEAD = `{"schema":"${SNAPSHOT.schema}"`;
-const HEADS = new RegExp(`(?=\\{"schema":"(?:${COMMIT.schema}|${SNAPSHOT.schema})")`);
+const SNAPSHOT_HEAD = `{"schema":"${CALL_SNAPSHOT.schema}"`;
+const HEADS = new RegExp(`(?=\\{"schema":"(?:${CALL_COMMIT.schema}|${CALL_SNAPSHOT.schema})")`);
 
 const openLine = (text: string, line: number): Item => {
   if (text.startsWith(SNAPSHOT_HEAD)) {
-    const opened = openText(text, SNAPSHOT);
+    const opened = openText(text, CALL_SNAPSHOT);
     if (opened.ok) return { kind: 'snapshot', line, value: opened.value };
     return { kind: 'damaged', line, reason: opened.reason, text };
   }
-  const opened = openText(text, COMMIT);
+  const opened = openText(text, CALL_COMMIT);
   if (opened.ok) return { kind: 'commit', line, value: opened.value };
   return { kind: 'damaged', line, reason: opened.reason, text };
 };

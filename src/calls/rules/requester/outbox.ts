@@ -10,51 +10,38 @@
  * the requester starts with a new verifier and session. The outbox holds neither queued calls nor
  * the partial results of a call that continued after DELAY.
  */
-import {
-  isCallOutboxPosted,
-  whyCallOutboxPosted,
-} from '../../../records/generated/call-outbox-posted.ts';
-import type { CallOutboxPosted } from '../../../records/generated/call-outbox-posted.ts';
-import {
-  isCallOutboxSession,
-  whyCallOutboxSession,
-} from '../../../records/generated/call-outbox-session.ts';
-import type { CallOutboxSession } from '../../../records/generated/call-outbox-session.ts';
-import {
-  isCallOutboxSettled,
-  whyCallOutboxSettled,
-} from '../../../records/generated/call-outbox-settled.ts';
-import type { CallOutboxSettled } from '../../../records/generated/call-outbox-settled.ts';
-import { openText, sealText, type RecordKind } from '../../../records/envelope.ts';
+import { openText, sealText } from '../../../records/envelope.ts';
 import { openCall, type Call } from '../envelope.ts';
 import { SEQUENCE_BEFORE_FIRST, successor } from '../sequence.ts';
 import type { RequesterConfig, RequesterState } from './state.ts';
-
-const SESSION: RecordKind<CallOutboxSession> = {
-  schema: 'flockstep-call-outbox-session-v1',
-  is: isCallOutboxSession,
-  why: whyCallOutboxSession,
-};
-const POSTED: RecordKind<CallOutboxPosted> = {
-  schema: 'flockstep-call-outbox-posted-v1',
-  is: isCallOutboxPosted,
-  why: whyCallOutboxPosted,
-};
-const SETTLED: RecordKind<CallOutboxSettled> = {
-  schema: 'flockstep-call-outbox-settled-v1',
-  is: isCallOutboxSettled,
-  why: whyCallOutboxSettled,
-};
+import {
+  CALL_OUTBOX_POSTED,
+  type CallOutboxPosted,
+} from '../../../records/generated/call-outbox-posted.ts';
+import {
+  CALL_OUTBOX_SESSION,
+  type CallOutboxSession,
+} from '../../../records/generated/call-outbox-session.ts';
+import {
+  CALL_OUTBOX_SETTLED,
+  type CallOutboxSettled,
+} from '../../../records/generated/call-outbox-settled.ts';
 
 export const postedLine = (session: string, slot: number, sequence: number, text: string): string =>
-  sealText({ schema: POSTED.schema, session, slot, sequence, call: JSON.parse(text) as object });
+  sealText({
+    schema: CALL_OUTBOX_POSTED.schema,
+    session,
+    slot,
+    sequence,
+    call: JSON.parse(text) as object,
+  });
 
 export const settledLine = (
   session: string,
   slot: number,
   sequence: number,
   used: boolean,
-): string => sealText({ schema: SETTLED.schema, session, slot, sequence, used });
+): string => sealText({ schema: CALL_OUTBOX_SETTLED.schema, session, slot, sequence, used });
 
 export const sessionLine = (
   config: RequesterConfig,
@@ -63,7 +50,7 @@ export const sessionLine = (
 ): string => {
   const { session, client } = state;
   return sealText({
-    schema: SESSION.schema,
+    schema: CALL_OUTBOX_SESSION.schema,
     epoch: config.epoch,
     from: config.endpoint,
     to: config.peer,
@@ -140,16 +127,16 @@ const foldSettled = (fold: Fold, line: CallOutboxSettled): void => {
 };
 
 const foldLine = (fold: Fold, text: string): string => {
-  const session = openText(text, SESSION);
+  const session = openText(text, CALL_OUTBOX_SESSION);
   if (session.ok) {
     fold.record = session.value;
     fold.sequences = [...session.value.sequences];
     fold.out = new Map();
     return '';
   }
-  const posted = openText(text, POSTED);
+  const posted = openText(text, CALL_OUTBOX_POSTED);
   if (posted.ok) return foldPosted(fold, posted.value);
-  const settled = openText(text, SETTLED);
+  const settled = openText(text, CALL_OUTBOX_SETTLED);
   if (!settled.ok) {
     // Report the reason from the schema that the line claims to have.
     const reasons = [session.reason, posted.reason, settled.reason];
