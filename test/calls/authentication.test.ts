@@ -1,9 +1,8 @@
 /** Credentials, verifiers, mailboxes: vectors, and every way of being wrong. */
 import assert from 'node:assert/strict';
 import { createHmac } from 'node:crypto';
-import { chmodSync, mkdtempSync, mkdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { chmodSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { execFileSync } from 'node:child_process';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { readClusterKey } from '../../src/fs/index.ts';
@@ -31,6 +30,7 @@ import {
 } from '../../src/calls/index.ts';
 import type { Call, Reply } from '../../src/records/index.ts';
 import { goldenError } from '../support/golden.ts';
+import { temporaryDirectory } from '../support/fs.ts';
 
 const KEY = Buffer.from('0123456789abcdef0123456789abcdef');
 const OTHER = Buffer.from('0123456789abcdef0123456789abcdeF');
@@ -225,8 +225,7 @@ test('faults are judged in order: credential, verifier, mailbox', () => {
 });
 
 test('the file of the key: only its own, closed, regular, 32 to 4096 bytes', (context) => {
-  const directory = mkdtempSync(join(tmpdir(), 'flockstep-key-'));
-  context.after(() => rmSync(directory, { recursive: true, force: true }));
+  const directory = temporaryDirectory(context);
   const path = (name: string): string => join(directory, name);
   const make = (name: string, bytes: number, mode = 0o600): string => {
     writeFileSync(path(name), Buffer.alloc(bytes, 7));

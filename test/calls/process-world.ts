@@ -45,20 +45,12 @@ import {
   type Totals,
   type WorldOptions,
 } from './world.ts';
+import { linesIn, namesIn } from '../support/fs.ts';
 
 const GROW_MS = 2_000;
 /** Who is to kill himself has done so by then. */
 const DEATH_MS = 10_000;
 const FOLDERS = { call: 'calls', reply: 'replies', refusal: 'refusals' } as const;
-
-const linesOf = (path: string): string[] =>
-  existsSync(path)
-    ? readFileSync(path, 'utf8')
-        .split('\n')
-        .filter((line) => line !== '')
-    : [];
-
-const namesIn = (path: string): string[] => (existsSync(path) ? readdirSync(path) : []);
 
 export class ProcessWorld implements RowWorld {
   readonly level = 'processes';
@@ -180,7 +172,7 @@ export class ProcessWorld implements RowWorld {
         ? (await this.look()).effects
         : await this.link?.ask<number>('effects', workDigest);
     const elsewhere = [
-      ...linesOf(join(this.home, 'acts')),
+      ...linesIn(join(this.home, 'acts')),
       ...namesIn(join(this.home, 'marks')),
     ].filter((mark) => mark.endsWith(workDigest));
     return (inJournal ?? 0) + elsewhere.length;

@@ -10,8 +10,8 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { CallJob, type Role } from '../support/call-job.ts';
 import { shimForSuite, shimMissing } from './shim.ts';
+import { isLong } from '../support/long.ts';
 
-const IS_LONG = process.env['FLOCKSTEP_TEST_LONG'] === '1';
 const AT_ONCE = 3;
 /** Of one test in its long form. */
 const LONG_MS = 1_800_000;
@@ -67,7 +67,7 @@ describe('calls whose replies get lost', { skip: shimMissing, concurrency: AT_ON
 
   for (const [who, path, counts] of PLACES) {
     const kinds = Object.entries(counts);
-    if (!IS_LONG)
+    if (!isLong)
       it(`${who}: ${Object.keys(counts).join(', ')} below ${path} report failure`, async () => {
         const struck: string[] = [];
         for (let first = 1; first <= PERIOD; first += 1) {

@@ -1,14 +1,14 @@
 /** A full file system: nothing half is visible, and with room again the same steps succeed. */
 import assert from 'node:assert/strict';
-import { spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
-import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { RealCorpus } from '../../src/storage/index.ts';
 import { sealRecord } from '../../src/records/index.ts';
 import type { InputSource } from '../../src/inputs/index.ts';
+import { mountSmall } from '../support/mounts.ts';
+import { temporaryDirectory } from '../support/fs.ts';
 
 const ITEM = 'ab'.repeat(32);
 const EPOCH = 'e'.repeat(64);
@@ -18,20 +18,10 @@ const onSmallFileSystem = async (
   t: TestContext,
   body: (root: string) => Promise<void>,
 ): Promise<void> => {
-  const root = mkdtempSync(join(tmpdir(), 'flockstep-test-'));
-  try {
-    const options = ['-t', 'tmpfs', '-o', 'size=256k', 'tmpfs', root];
-    if (spawnSync('mount', options).status !== 0)
-      return t.skip('a small tmpfs cannot be mounted here');
-    try {
-      for (const name of ['coordination', 'output']) mkdirSync(join(root, name));
-      await body(root);
-    } finally {
-      spawnSync('umount', [root]);
-    }
-  } finally {
-    rmSync(root, { recursive: true, force: true });
-  }
+  const root = mountSmall(t, 'size=256k');
+  if (root === null) return;
+  for (const name of ['coordination', 'output']) mkdirSync(join(root, name));
+  await body(root);
 };
 
 const corpusAt = (root: string, input: InputSource): RealCorpus =>
@@ -87,22 +77,18 @@ test('seal and publication on a full file system', (t) =>
 
 test('storing listed inputs on a full file system', (t) =>
   onSmallFileSystem(t, async (root) => {
-    const inputs = mkdtempSync(join(tmpdir(), 'flockstep-test-'));
-    try {
-      writeFileSync(join(inputs, 'one'), Buffer.alloc(10_000, 'a'));
-      writeFileSync(join(inputs, 'list'), 'one\n');
-      const corpus = corpusAt(root, { kind: 'list', path: join(inputs, 'list') });
-      const scan = async (): Promise<string[]> => {
-        const kinds: string[] = [];
-        for await (const entry of corpus.scan({ rank: 0, size: 1 })) kinds.push(entry.kind);
-        return kinds;
-      };
-      fill(root);
-      await assert.rejects(scan(), { code: 'E_NO_SPACE' });
-      assert.deepEqual(filesIn(join(root, 'coordination')), [], 'nothing half is left');
-      rmSync(join(root, 'filler'));
-      assert.deepEqual(await scan(), ['input']);
-    } finally {
-      rmSync(inputs, { recursive: true, force: true });
-    }
+    const inputs = temporaryDirectory(t);
+    writeFileSync(join(inputs, 'one'), Buffer.alloc(10_000, 'a'));
+    writeFileSync(join(inputs, 'list'), 'one\n');
+    const corpus = corpusAt(root, { kind: 'list', path: join(inputs, 'list') });
+    const scan = async (): Promise<string[]> => {
+      const kinds: string[] = [];
+      for await (const entry of corpus.scan({ rank: 0, size: 1 })) kinds.push(entry.kind);
+      return kinds;
+    };
+    fill(root);
+    await assert.rejects(scan(), { code: 'E_NO_SPACE' });
+    assert.deepEqual(filesIn(join(root, 'coordination')), [], 'nothing half is left');
+    rmSync(join(root, 'filler'));
+    assert.deepEqual(await scan(), ['input']);
   }));

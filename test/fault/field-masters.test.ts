@@ -17,13 +17,10 @@ import { describe, it, test, type TestContext } from 'node:test';
 import {
   assertComplete,
   assertExecutedOnce,
-  mountSmall,
   visibleResults,
 } from '../process/bad-input-helpers.ts';
 import {
-  childrenOf,
   flockstep,
-  isRunning,
   makeGround,
   reportIn,
   waitUntil,
@@ -34,6 +31,8 @@ import { lyingMissing, pairsForSuite } from '../support/lying-mounts.ts';
 import { runToEnd, startRun } from '../support/shimmed-run.ts';
 import { faketime } from '../support/storm-processes.ts';
 import { shimForSuite, shimMissing } from './shim.ts';
+import { childrenOf, isRunning } from '../support/processes.ts';
+import { mountSmall } from '../support/mounts.ts';
 
 const ITEMS = 12;
 

@@ -16,6 +16,7 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { RealDirectory } from '../../src/fs/index.ts';
 import { openCoordinationDirectory } from '../../src/storage/index.ts';
 import { isQualification, type Qualification } from '../../src/records/index.ts';
@@ -31,8 +32,6 @@ import {
 import { runToEnd, startRun } from '../support/shimmed-run.ts';
 
 const ITEMS = 12;
-
-const sleep = (ms: number): Promise<void> => new Promise((wake) => setTimeout(wake, ms));
 
 // Each test has mounts of its own; most of their time is waiting.
 describe('two mounts that lie', { skip: lyingMissing, concurrency: 3 }, () => {

@@ -6,12 +6,12 @@
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { join } from 'node:path';
 import { describe, it } from 'node:test';
 import { assertComplete, assertExecutedOnce } from '../process/bad-input-helpers.ts';
 import { makeGround } from '../process/cli-helpers.ts';
+import { CLI } from '../support/processes.ts';
 
-const main = resolve(import.meta.dirname, '../../src/cli/main.js');
 const TRACE = [
   ...['-f', '-qq', '-e', 'trace=rename,renameat,renameat2,link,linkat'],
   ...['-e', 'inject=renameat2:error=EINVAL'],
@@ -53,7 +53,7 @@ describe(
         traced(join(ground.path, name), [
           ...[
             process.execPath,
-            main,
+            CLI,
             'run',
             '--masters',
             '2',
@@ -74,7 +74,7 @@ describe(
       const collected = traced(join(ground.path, 'collected'), [
         ...[
           process.execPath,
-          main,
+          CLI,
           'gc',
           '--dir',
           dir,

@@ -1,33 +1,11 @@
 /** A file system that is really full: nothing half published, and the code that says "resumable". */
 import assert from 'node:assert/strict';
-import { spawnSync } from 'node:child_process';
-import {
-  mkdtempSync,
-  readFileSync,
-  readdirSync,
-  realpathSync,
-  rmdirSync,
-  writeFileSync,
-} from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { describe, it, type TestContext } from 'node:test';
+import { readFileSync, readdirSync, writeFileSync } from 'node:fs';
+import { describe, it } from 'node:test';
 import type { RealDirectory } from '../../src/fs/index.ts';
 import { openCoordinationDirectory } from '../../src/storage/index.ts';
 import { bytesOf, failsWith, lineOf, probe } from '../support/fs.ts';
-
-/** Mounts a tmpfs for this test alone; skips the test where that is not allowed. */
-const tinyFileSystem = (test: TestContext, options: string): string | null => {
-  const path = mkdtempSync(join(realpathSync(tmpdir()), 'flockstep-tiny-'));
-  const mounted = spawnSync('mount', ['-t', 'tmpfs', '-o', `mode=700,${options}`, 'tmpfs', path]);
-  test.after(() => {
-    if (mounted.status === 0) spawnSync('umount', ['-l', path]);
-    rmdirSync(path);
-  });
-  if (mounted.status === 0) return path;
-  test.skip('mounting a small tmpfs needs root and mount(8)');
-  return null;
-};
+import { mountSmall } from '../support/mounts.ts';
 
 const fill = (path: string): void => {
   const chunk = Buffer.alloc(4096, 1);
@@ -44,7 +22,7 @@ const published = (directory: RealDirectory): string[] => directory.listFresh('v
 
 describe('a full file system', () => {
   it('refuses with E_NO_SPACE and publishes nothing by halves', async (test) => {
-    const path = tinyFileSystem(test, 'size=512k');
+    const path = mountSmall(test, 'size=512k');
     if (path === null) return;
     const directory = await openCoordinationDirectory(path);
     const register = directory.createRegister('registers/1', 4096);
@@ -74,7 +52,7 @@ describe('a full file system', () => {
   });
 
   it('refuses with E_NO_SPACE when it is out of inodes', async (test) => {
-    const path = tinyFileSystem(test, 'size=4m,nr_inodes=40');
+    const path = mountSmall(test, 'size=4m,nr_inodes=40');
     if (path === null) return;
     const directory = await openCoordinationDirectory(path);
     fill(directory.hostPath('epochs'));
@@ -91,7 +69,7 @@ describe('a full file system', () => {
   });
 
   it('refuses with a clear line when there is no room to open it at all', async (test) => {
-    const path = tinyFileSystem(test, 'size=4m,nr_inodes=2');
+    const path = mountSmall(test, 'size=4m,nr_inodes=2');
     if (path === null) return;
     fill(path);
     await assert.rejects(

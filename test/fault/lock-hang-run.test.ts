@@ -6,9 +6,11 @@ import assert from 'node:assert/strict';
 import { existsSync, mkdirSync, readFileSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, it } from 'node:test';
-import { childrenOf, isRunning } from '../process/cli-helpers.ts';
-import { cliArgv, scratchDirectory, start, waitUntil } from '../process/targets/support.ts';
+import { cliArgv, start } from '../process/targets/support.ts';
 import { shimForSuite, shimMissing } from './shim.ts';
+import { temporaryDirectory } from '../support/fs.ts';
+import { waitUntil } from '../support/wait.ts';
+import { childrenOf, isRunning } from '../support/processes.ts';
 
 const MASTERS = 2;
 const ITEMS = 400;
@@ -44,7 +46,7 @@ describe('a run whose locks begin to hang', { skip: shimMissing }, () => {
   const shim = shimForSuite();
 
   it('beats on, ends with E_LOCK on every master and leaves nothing behind', async (test) => {
-    const scratch = scratchDirectory(test);
+    const scratch = temporaryDirectory(test);
     const [directory, input, output, witness] = ['dir', 'in', 'out', 'witness'].map((name) =>
       join(scratch, name),
     ) as [string, string, string, string];

@@ -12,7 +12,7 @@ import {
   type LyingSettings,
   type Pair,
 } from '../support/lying-mounts.ts';
-import { waitUntil } from '../support/renewal-job.ts';
+import { waitUntil } from '../support/wait.ts';
 
 const inLongForm = { skip: !isLong && 'in the long form' };
 const ITEMS = ['1', '2', '3', '4', '5', '6'];

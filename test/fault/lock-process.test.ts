@@ -1,7 +1,7 @@
 /** Locks by a process of their own, whose calls hang, fail, lie or die with it. */
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
-import { mkdirSync, readFileSync, readdirSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe, it, type TestContext } from 'node:test';
 import { fileURLToPath } from 'node:url';
@@ -10,25 +10,11 @@ import type { LockDescriptor, LockOutcome } from '../../src/ports/index.ts';
 import { failsWith, temporaryDirectory } from '../support/fs.ts';
 import { goldenError } from '../support/golden.ts';
 import { shimForSuite, shimMissing } from './shim.ts';
+import { waitUntil } from '../support/wait.ts';
+import { isRunning } from '../support/processes.ts';
 
 const MASTER = fileURLToPath(new URL('../support/lock-master.js', import.meta.url));
 const PATIENCE_MS = 60_000;
-
-const waitUntil = async (condition: () => boolean | Promise<boolean>, what: string) => {
-  const deadline = performance.now() + PATIENCE_MS;
-  while (!(await condition())) {
-    if (performance.now() > deadline) throw new Error(`gave up waiting for ${what}`);
-    await new Promise((wake) => setTimeout(wake, 10));
-  }
-};
-
-const isAlive = (pid: number): boolean => {
-  try {
-    return !/^State:\s+[ZX]/m.test(readFileSync(`/proc/${pid}/status`, 'utf8'));
-  } catch {
-    return false;
-  }
-};
 
 const descriptorsOf = (pid: number | 'self'): number => readdirSync(`/proc/${pid}/fd`).length;
 
@@ -159,7 +145,7 @@ describe('a lock process', () => {
     locks.close();
     assertFailed(await lock.tryExclusive(), 'ELOCKGONE', /was ended with its master/);
     await assert.rejects(open(locks, 'a.lock'), failsWith('E_LOCK', /is closed/));
-    await waitUntil(() => !isAlive(pid), 'the lock process to end');
+    await waitUntil(() => !isRunning(pid), 'the lock process to end');
   });
 });
 
@@ -236,7 +222,7 @@ describe('faults of a lock process', { skip: shimMissing }, () => {
     test.after(() => outside.close());
     const isFree = async () => (await outside.tryExclusive()).kind === 'acquired';
     await waitUntil(isFree, 'the lock of the killed process');
-    await waitUntil(() => !isAlive(first), 'the killed process to go');
+    await waitUntil(() => !isRunning(first), 'the killed process to go');
     // A fresh one serves the same file again.
     shim.set([]);
     assert.deepEqual(await other.tryExclusive(), { kind: 'acquired' });
@@ -271,7 +257,7 @@ describe('faults of a lock process', { skip: shimMissing }, () => {
     clearInterval(looking);
     assert.ok(most > 1 && most <= 4, `${most} at once`);
     assert.ok(seen.size <= 12, `${seen.size} in all`);
-    await waitUntil(() => ![...seen].some(isAlive), 'all of them to end');
+    await waitUntil(() => ![...seen].some(isRunning), 'all of them to end');
   });
 
   const master = (test: TestContext, root: string, mode: string) => {
@@ -288,7 +274,7 @@ describe('faults of a lock process', { skip: shimMissing }, () => {
     test.after(() => child.kill('SIGKILL'));
     test.after(async () => {
       const pid = await ready.catch(() => 0);
-      if (pid > 0 && isAlive(pid)) process.kill(pid, 'SIGKILL');
+      if (pid > 0 && isRunning(pid)) process.kill(pid, 'SIGKILL');
     });
     return { child, ended, ready };
   };
@@ -309,7 +295,7 @@ describe('faults of a lock process', { skip: shimMissing }, () => {
         'the lock of a killed master',
       );
       test.diagnostic(`free ${(performance.now() - killedMs).toFixed(0)} ms after the kill`);
-      await waitUntil(() => !isAlive(pid), 'the lock process of a killed master to end');
+      await waitUntil(() => !isRunning(pid), 'the lock process of a killed master to end');
     });
 
   for (const [mode, status] of [
@@ -326,6 +312,6 @@ describe('faults of a lock process', { skip: shimMissing }, () => {
       const tookMs = performance.now() - readyMs;
       test.diagnostic(`ended ${tookMs.toFixed(0)} ms later`);
       assert.ok(tookMs < 10_000, `took ${tookMs} ms`);
-      await waitUntil(() => !isAlive(pid), 'the lock process to end');
+      await waitUntil(() => !isRunning(pid), 'the lock process to end');
     });
 });

@@ -6,6 +6,7 @@ import assert from 'node:assert/strict';
 import { mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { isFlockstepError } from '../../src/records/index.ts';
 import { openCoordinationDirectory } from '../../src/storage/index.ts';
 import { FileLocks } from '../../src/fs/index.ts';
@@ -20,7 +21,6 @@ import {
 import { runToEnd, startRun } from '../support/shimmed-run.ts';
 
 const ITEMS = 40;
-const sleep = (ms: number): Promise<void> => new Promise((wake) => setTimeout(wake, ms));
 
 /** Items that take a moment, whose executions are witnessed outside the mounts. */
 const slowCommand = (ground: Ground): string[] => [

@@ -10,6 +10,7 @@ import assert from 'node:assert/strict';
 import { describe, test, type TestContext } from 'node:test';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import {
   lyingMissing,
   pairsForSuite,
@@ -27,13 +28,8 @@ import {
   type Ground,
   type Member,
 } from '../support/storm-processes.ts';
-import {
-  cliArgv,
-  publishedResults,
-  start,
-  startCli,
-  waitUntil,
-} from '../process/targets/support.ts';
+import { cliArgv, publishedResults, start, startCli } from '../process/targets/support.ts';
+import { waitUntil } from '../support/wait.ts';
 
 const TTL_S = 5;
 /** The work must outlast the probation of the second master, also on a busy machine. */
@@ -108,15 +104,13 @@ const complete = async (context: TestContext, { ground, near, far }: Parted): Pr
 const membersNow = ({ ground }: Parted): number[] =>
   (viewRecords(ground).at(-1)?.members ?? []).map(({ pid }) => pid);
 
-const pause = (ms: number): Promise<void> => new Promise((wake) => setTimeout(wake, ms));
-
 describe('a mount that stops answering', { skip: lyingMissing, concurrency: 3 }, () => {
   const pairs = pairsForSuite();
 
   test('P-172: for less than the TTL: both masters go on', async (context) => {
     const parted = await startParted(context, await pairs(context));
     parted.cut();
-    await pause(0.3 * TTL_S * 1000);
+    await sleep(0.3 * TTL_S * 1000);
     parted.heal();
     const { far, ground } = parted;
     const before = startsIn(ground, (who) => who === 'far');

@@ -12,6 +12,7 @@ import { temporaryDirectory } from '../support/fs.ts';
 import { GRANTED_TWICE, ONE_LOCK_PER_CLIENT } from '../support/lock-failures.ts';
 import { isLong } from '../support/long.ts';
 import { shimForSuite, shimMissing } from './shim.ts';
+import { waitUntil } from '../support/wait.ts';
 
 const CLIENT_MASTER = resolve(import.meta.dirname, '../support/qualify-master.js');
 
@@ -78,12 +79,8 @@ describe('qualify under a broken lock', { skip: shimMissing }, () => {
         const masters = [0, 1].map((rank) => start(test, dir, rank, 100_000));
         if (when === 'in flight') {
           // Verified first, then renewed back to back until the rule strikes.
-          const isVerified = () => masters[0]?.words().includes('lock verified across 2 clients');
-          const deadline = performance.now() + 60_000;
-          while (isVerified() !== true) {
-            assert.ok(performance.now() < deadline, `no first proof: ${masters[0]?.words()}`);
-            await new Promise((wake) => setTimeout(wake, 20));
-          }
+          const isVerified = () => masters[0]!.words().includes('lock verified across 2 clients');
+          await waitUntil(isVerified, 'the first proof');
           shim.set([rule]);
         }
         const ends = await Promise.all(masters.map(({ ended }) => ended));

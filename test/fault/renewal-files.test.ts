@@ -4,9 +4,10 @@ import { cpSync, mkdirSync, readdirSync, renameSync, unlinkSync } from 'node:fs'
 import { join } from 'node:path';
 import { after, describe, it } from 'node:test';
 import { breakJob, detectionTable, type Break } from '../support/renewal-failure.ts';
-import { ITEMS, waitUntil, type Job, type Settings } from '../support/renewal-job.ts';
-import { isLong } from '../process/targets/support.ts';
+import { ITEMS, type Job, type Settings } from '../support/renewal-job.ts';
 import { shimForSuite, shimMissing } from './shim.ts';
+import { isLong } from '../support/long.ts';
+import { waitUntil } from '../support/wait.ts';
 
 /** Of any view. */
 const LOCKS = '/cluster.';

@@ -5,7 +5,6 @@
  * The small file system holds both directories; inputs and scripts stand elsewhere.
  */
 import assert from 'node:assert/strict';
-import { spawnSync } from 'node:child_process';
 import { mkdirSync, readdirSync, rmSync, statfsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
@@ -15,11 +14,11 @@ import {
   assertRefused,
   master,
   masters,
-  mountSmall,
   visibleResults,
   type MasterWords,
 } from '../process/bad-input-helpers.ts';
 import { makeGround, type Ended, type Ground } from '../process/cli-helpers.ts';
+import { mountSmall, remount } from '../support/mounts.ts';
 
 const ITEMS = 24;
 
@@ -38,11 +37,6 @@ const smallWorld = (t: TestContext, options: string, command: readonly string[])
   return { ground, mount, words: { size: 3, dir, output, command } };
 };
 
-const remount = (mount: string, options: string): void => {
-  const done = spawnSync('mount', ['-o', `remount,${options}`, mount], { encoding: 'utf8' });
-  assert.equal(done.status, 0, done.stderr);
-};
-
 const assertNoSpace = (ends: readonly Ended[]): void => {
   for (const ended of ends) assertRefused(ended, 'E_NO_SPACE', /ENOSPC|no space|is full|left/i);
 };
@@ -56,7 +50,7 @@ const fillAndResume = async (t: TestContext, small: Small, room: string): Promis
   assert.ok(before.length < ITEMS, `${before.length} fitted`);
   // Again without more room: it says the same, and still loses nothing.
   assertNoSpace(await allEnded(masters(t, ground, words)));
-  remount(mount, room);
+  assert.equal(remount(mount, room), '');
   const [ended] = await allEnded(masters(t, ground, words));
   assert.ok(ended !== undefined);
   assertComplete(ended, output, ITEMS);
@@ -142,7 +136,10 @@ for (const [what, options] of [
     assertNoSpace(await allEnded(masters(t, ground, words)));
     for (const name of names) rmSync(name, { force: true });
     assert.deepEqual(readdirSync(join(mount, 'out')), []);
-    remount(mount, options.includes('nr_inodes') ? 'nr_inodes=10000' : 'size=64m');
+    assert.equal(
+      remount(mount, options.includes('nr_inodes') ? 'nr_inodes=10000' : 'size=64m'),
+      '',
+    );
     const [ended] = await allEnded(masters(t, ground, words));
     assert.ok(ended !== undefined);
     assertComplete(ended, join(mount, 'out'), ITEMS);

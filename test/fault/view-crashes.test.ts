@@ -12,10 +12,10 @@ import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { ViewJob, type Kind, type Strike } from '../support/view-crashes.ts';
 import { shimForSuite, shimMissing } from './shim.ts';
+import { isLong } from '../support/long.ts';
 
-const IS_LONG = process.env['FLOCKSTEP_TEST_LONG'] === '1';
 /** Of one kind in its long form. */
-const LIMIT = IS_LONG ? { timeout: 14_400_000 } : {};
+const LIMIT = isLong ? { timeout: 14_400_000 } : {};
 /** Of an act in the long form: registers are written without end. */
 const TIMES_MAX = 12;
 
@@ -79,8 +79,8 @@ describe('crash points of changes of a view', { skip: shimMissing, concurrency: 
 
   for (const kind of Object.keys(SHORT) as Kind[])
     test(`P-170: the proposer dies at an act of its own: ${kind}`, LIMIT, async (context) => {
-      const job = new ViewJob(context, shim, IS_LONG ? 20_000 : 120);
-      await (IS_LONG ? everyTime : eachOnce)(job, kind);
+      const job = new ViewJob(context, shim, isLong ? 20_000 : 120);
+      await (isLong ? everyTime : eachOnce)(job, kind);
       context.diagnostic(`${kind}: ${await job.complete()}`);
     });
 });

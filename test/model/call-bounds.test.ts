@@ -25,8 +25,7 @@ import {
   type SimulatedWorld,
 } from '../../src/sim/index.ts';
 import { Office } from './calls/office.ts';
-
-const isLong = process.env['FLOCKSTEP_TEST_LONG'] === '1';
+import { isLong } from '../support/long.ts';
 
 const MASTERS = 64;
 const SLOTS = 16;

@@ -5,6 +5,7 @@ import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import type { Cluster, FlockstepError } from '../../src/index.ts';
 import { SeededRandom, startCluster, type TestCluster } from '../../src/testing/index.ts';
+import { isLong } from '../support/long.ts';
 
 const withCluster = async (
   options: Parameters<typeof startCluster>[0],
@@ -315,8 +316,6 @@ const judge = (received: Map<number, Sent[]>, count: number): void => {
       }
   }
 };
-
-const isLong = process.env['FLOCKSTEP_TEST_LONG'] === '1';
 
 test('messages of one sender arrive in order and once, whatever the file system delays', async (context) => {
   const seeds = isLong ? 200 : 12;

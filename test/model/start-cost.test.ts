@@ -9,10 +9,11 @@ import { runMaster } from '../../src/master/index.ts';
 import { simulate } from '../../src/sim/index.ts';
 import { defaults, outcomeOf } from './cluster.ts';
 import { counting, noCounts, type Counts } from './counting.ts';
+import { isLong } from '../support/long.ts';
 
 const HOSTS = 4;
 /** 64 masters take half a minute of processor time, and say the same. */
-const [FEW, MANY] = process.env['FLOCKSTEP_TEST_LONG'] === '1' ? [16, 64] : [8, 24];
+const [FEW, MANY] = isLong ? [16, 64] : [8, 24];
 
 interface Start {
   /** Of each master, until it knows that the lock is qualified. */

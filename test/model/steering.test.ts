@@ -1,6 +1,5 @@
 /** Requests of a user to simulated masters: lost replies, a dying root, pauses, and the idle cost afterwards. */
 import assert from 'node:assert/strict';
-import { createHash } from 'node:crypto';
 import { test } from 'node:test';
 import { callRoot, type CallResult } from '../../src/calls/index.ts';
 import { latestView } from '../../src/job/index.ts';
@@ -11,12 +10,11 @@ import { simulate, type SimulatedPorts, type SimulatedWorld } from '../../src/si
 import { isLong } from '../support/long.ts';
 import { outcomeOf, startMaster, type Started } from './cluster.ts';
 import { counting, noCounts } from './counting.ts';
+import { sha256 } from '../support/fs.ts';
 
 const USER = 3;
 const OPTIONS = { feedback: false, timeoutMs: 0, renewIntervalMs: 0, workers: 1 };
 const SLOT_REPLY = /\/replies\/[0-9a-f]{32}\.0\./;
-
-const keyOf = (name: string): string => createHash('sha256').update(name).digest('hex');
 
 interface Plan {
   readonly inputs: readonly string[];
@@ -77,14 +75,14 @@ class Job {
   async listFor(name: string): Promise<object> {
     this.world.files.put(`input/${name}`, Buffer.from(name));
     const input = { name, bytes: name.length, parent: null, adopted: false, isNamed: true };
-    const items = [{ item: keyOf(name), ...input }];
+    const items = [{ item: sha256(name), ...input }];
     const addition = await this.asUser((ports, epoch) => storeAddition(ports, epoch, items));
     return { addition, retryFailed: false };
   }
 
   async stateOf(name: string) {
     const states = await this.asUser((ports, epoch) => readLedger({ epoch, shards: 4 }, ports));
-    return states.map(({ items }) => items.get(keyOf(name))).find((state) => state !== undefined);
+    return states.map(({ items }) => items.get(sha256(name))).find((state) => state !== undefined);
   }
 
   untilStarts(count: number): Promise<void> {
@@ -140,7 +138,7 @@ const requestIn = (trouble: Trouble): Promise<CallResult['kind']> =>
     await world.sleep(2_000);
     const isAdd = trouble.request === 'add';
     const name = isAdd ? 'new' : (job.starts.find(({ client }) => client === 2)?.name ?? '');
-    const args = isAdd ? await job.listFor(name) : { items: [keyOf(name)] };
+    const args = isAdd ? await job.listFor(name) : { items: [sha256(name)] };
     isArmed = true;
     if (trouble.diesAfterMs !== undefined) void world.sleep(trouble.diesAfterMs).then(killRoot);
     const answer = await job.call(`flockstep.${trouble.request}`, args, trouble.isRepeatable);
@@ -192,7 +190,7 @@ test('P-248: the holder of a cancelled item ends its command soon, and the lock 
     const job = new Job(world, 2, { inputs, durationMs: () => 100_000, options });
     await job.untilStarts(2);
     const name = job.starts.find(({ client }) => client === 1)?.name ?? '';
-    resultIn(await job.call('flockstep.cancel', { items: [keyOf(name)] }));
+    resultIn(await job.call('flockstep.cancel', { items: [sha256(name)] }));
     await world.until(() => job.starts.length === 3, 5_000, 'the worker takes the next item');
     for (const { exit } of job.masters) assert.equal(outcomeOf(await exit).exitCode, 1);
     const { summary } = outcomeOf(await (job.masters[0] as Started).exit);

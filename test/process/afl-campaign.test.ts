@@ -9,8 +9,9 @@ import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { golden } from '../support/golden.ts';
-import { flockstep, isRunning, makeGround, type Running } from './cli-helpers.ts';
+import { flockstep, makeGround, type Running } from './cli-helpers.ts';
 import { missingPrograms, repository } from './targets/support.ts';
+import { isRunning } from '../support/processes.ts';
 
 const skip = missingPrograms({ 'afl-fuzz': 'afl++', 'afl-clang-fast': 'afl++', clang: 'clang' });
 

@@ -8,15 +8,15 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { exploreAlone } from './targets/explore-one.ts';
 import {
-  isLong,
   missingPrograms,
   publishedResults,
-  reportOf,
   repository,
-  scratchDirectory,
   start,
   startCli,
 } from './targets/support.ts';
+import { temporaryDirectory } from '../support/fs.ts';
+import { isLong } from '../support/long.ts';
+import { reportIn } from './cli-helpers.ts';
 
 /** Longest input: 11 reaches some 110 inputs, 13 some 340. */
 const LENGTH_MAX = isLong ? 13 : 11;
@@ -34,7 +34,7 @@ test(
     }),
   },
   async (context) => {
-    const scratch = scratchDirectory(context);
+    const scratch = temporaryDirectory(context);
     const program = join(scratch, 'parser');
     const source = join(repository, 'test/process/targets/parser.c');
     const compile = ['afl-clang-fast', '-O1', '-o', program, source];
@@ -59,7 +59,7 @@ test(
         const args = ['run', ...places, ...options, ...work, '--', ...command];
         const ended = await startCli(inner, args).ended;
         assert.equal(ended.status, 0, ended.stderr);
-        const report = reportOf(ended);
+        const report = reportIn(ended);
         assert.deepEqual(
           [report.masters, report.items, report.published, report.failed],
           [masters, alone.length, alone.length, 0],

@@ -1,43 +1,19 @@
 /** What happens to masters on a cluster: they sleep, and they come back after a failure of their node. */
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
 import { test, type TestContext } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { master } from './bad-input-helpers.ts';
 import { makeGround, waitUntil, type Ground, type Running } from './cli-helpers.ts';
 import { publishedResults } from './targets/support.ts';
+import { signalEach, withDescendants } from '../support/processes.ts';
 
 const ITEMS = 6;
 const TTL_S = 3;
 const SLEEP_MS = 2 * TTL_S * 1_000;
-const sleep = (ms: number): Promise<void> => new Promise((wake) => setTimeout(wake, ms));
-
-/** What a process has started and not yet lost: none for one that ended meanwhile. */
-const childrenOf = (pid: number): number[] => {
-  try {
-    return readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8')
-      .split(' ')
-      .filter(Boolean)
-      .map(Number);
-  } catch {
-    return [];
-  }
-};
-
-/** A process and all that it has started, whatever group it is in. */
-const treeOf = (pid: number): number[] => [pid, ...childrenOf(pid).flatMap(treeOf)];
-
-/** Helpers of a master come and go: one that has ended needs no signal. */
-const signalOne = (pid: number, name: NodeJS.Signals): void => {
-  try {
-    process.kill(pid, name);
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code !== 'ESRCH') throw error;
-  }
-};
 
 const signal = (running: readonly Running[], name: NodeJS.Signals): void => {
   for (const { child } of running)
-    if (child.pid !== undefined) for (const pid of treeOf(child.pid)) signalOne(pid, name);
+    if (child.pid !== undefined) signalEach(withDescendants(child.pid), name);
 };
 
 const startMasters = (context: TestContext, ground: Ground, size: number): Running[] =>

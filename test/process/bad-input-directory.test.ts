@@ -14,7 +14,7 @@ import {
   unlinkSync,
   writeFileSync,
 } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { join } from 'node:path';
 import { test } from 'node:test';
 import { golden } from '../support/golden.ts';
 import {
@@ -27,9 +27,10 @@ import {
   master,
   masters,
   masterWords,
-  mountSmall,
 } from './bad-input-helpers.ts';
 import { makeGround, type Ground } from './cli-helpers.ts';
+import { CLI } from '../support/processes.ts';
+import { mountSmall } from '../support/mounts.ts';
 
 interface Case {
   readonly name: string;
@@ -117,12 +118,11 @@ const canBecomeNobody = (): boolean =>
   ]).status === 0;
 
 const asNobody = (ground: Ground): { status: number | null; stderr: string; stdout: string } => {
-  const main = resolve(import.meta.dirname, '../../src/cli/main.js');
   return spawnSync(
     'setpriv',
     [
       ...['--reuid', `${NOBODY}`, '--regid', `${NOBODY}`, '--clear-groups'],
-      ...[process.execPath, main, ...masterWords(ground)],
+      ...[process.execPath, CLI, ...masterWords(ground)],
     ],
     { encoding: 'utf8' },
   );

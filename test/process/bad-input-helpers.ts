@@ -1,16 +1,7 @@
 /** What the tests of bad input share: single masters, a verdict in one line, and completion after it. */
 import assert from 'node:assert/strict';
-import { spawnSync } from 'node:child_process';
-import {
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  realpathSync,
-  rmdirSync,
-} from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync } from 'node:fs';
 import { existsSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { errorLine, parse, failedOutcome, hostOptions, settingsOf } from '../../src/cli/index.ts';
@@ -156,19 +147,6 @@ export const assertExecutedOnce = (ground: Ground, items: number): void => {
     done.toSorted(),
     Array.from({ length: items }, (_, index) => `input ${index}`).toSorted(),
   );
-};
-
-/** A tmpfs of its own for one test, or null (and the test is skipped) where none can be mounted. */
-export const mountSmall = (context: TestContext, options: string): string | null => {
-  const path = mkdtempSync(join(realpathSync(tmpdir()), 'flockstep-small-'));
-  const tried = spawnSync('mount', ['-t', 'tmpfs', '-o', `mode=700,${options}`, 'tmpfs', path]);
-  context.after(() => {
-    if (tried.status === 0) spawnSync('umount', ['-l', path]);
-    rmdirSync(path);
-  });
-  if (tried.status === 0) return path;
-  context.skip('mounting a small tmpfs needs root and mount(8)');
-  return null;
 };
 
 /** A sealed record's bytes with some fields changed, sealed anew. */

@@ -30,7 +30,8 @@ import {
 } from './bad-input-helpers.ts';
 import { runClient, type ClientOutcome } from './bad-input-client.ts';
 import { makeGround, waitUntil, type Ground, type Running } from './cli-helpers.ts';
-import { isLong } from './targets/support.ts';
+import { isLong } from '../support/long.ts';
+import { capture } from '../support/processes.ts';
 
 /** Damage is named after 2 s; until then its master must not count as lost. */
 const words = (ground: Ground) =>
@@ -168,10 +169,7 @@ const runClients = (t: TestContext, ground: Ground): Promise<ClientOutcome[]> =>
         stdio: ['ignore', 'pipe', 'inherit'],
       });
       t.after(() => child.kill('SIGKILL'));
-      let text = '';
-      child.stdout.setEncoding('utf8').on('data', (chunk: string) => (text += chunk));
-      await new Promise((settle) => child.once('close', settle));
-      return JSON.parse(text) as ClientOutcome;
+      return JSON.parse((await capture(child).ended).stdout) as ClientOutcome;
     }),
   );
 };

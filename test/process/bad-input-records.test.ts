@@ -12,7 +12,6 @@ import {
   cpSync,
   existsSync,
   mkdirSync,
-  mkdtempSync,
   readdirSync,
   readFileSync,
   renameSync,
@@ -38,7 +37,8 @@ import {
   type MasterWords,
 } from './bad-input-helpers.ts';
 import { flockstep, makeGround, waitUntil, type Ended, type Ground } from './cli-helpers.ts';
-import { isLong } from './targets/support.ts';
+import { temporaryDirectory } from '../support/fs.ts';
+import { isLong } from '../support/long.ts';
 
 const ITEMS = 4;
 const MIB = 1024 * 1024;
@@ -94,8 +94,7 @@ const oversized =
 const makeStoppedJob = async (t: TestContext, ground: Ground, isStored = false): Promise<void> => {
   makePlaces(ground);
   // Listed files are stored where they lie on another file system than a job that others may join.
-  const elsewhere = mkdtempSync('/dev/shm/flockstep-test-');
-  t.after(() => rmSync(elsewhere, { recursive: true, force: true }));
+  const elsewhere = temporaryDirectory(t, '/dev/shm');
   cpSync(ground.input, elsewhere, { recursive: true });
   writeFileSync(
     join(ground.path, 'list'),

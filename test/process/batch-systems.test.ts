@@ -3,13 +3,12 @@ import assert from 'node:assert/strict';
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { join } from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isSlurmWarning } from '../../src/cli/index.ts';
 import { isLong } from '../support/long.ts';
 import {
-  childrenOf,
   flockstep,
   makeGround,
   reportIn,
@@ -17,8 +16,8 @@ import {
   type Ground,
   type Running,
 } from './cli-helpers.ts';
+import { signalEach, withDescendants, CLI } from '../support/processes.ts';
 
-const MAIN = resolve(import.meta.dirname, '../../src/cli/main.js');
 const JOB = { SLURM_JOB_ID: '7', SLURMD_NODENAME: 'n0' };
 /** Longer than the 10 s after which the commands of a cancelled job are ended. */
 const PAST_SECOND_REQUEST_MS = 11_500;
@@ -45,17 +44,6 @@ const pathWith = (ground: Ground, name: string, text: string): string => {
   mkdirSync(bin, { recursive: true });
   writeFileSync(join(bin, name), `#!/bin/sh\n${text}\n`, { mode: 0o755 });
   return `${bin}:${process.env['PATH']}`;
-};
-
-const signalAll = (root: number, signal: NodeJS.Signals): void => {
-  const family = (pid: number): number[] => [pid, ...childrenOf(pid).flatMap(family)];
-  for (const pid of family(root)) {
-    try {
-      process.kill(pid, signal);
-    } catch {
-      // A short-lived process has ended since the listing.
-    }
-  }
 };
 
 const signalledBySlurm = async (t: TestContext, state: string) => {
@@ -115,7 +103,7 @@ describe('signals', { concurrency: 3 }, () => {
       // The worker host must have seen which command ignores the signal from its start.
       await sleep(1500);
       for (const pauseMs of [500, PAST_WARNING_MS]) {
-        signalAll(running.child.pid ?? 0, signal);
+        signalEach(withDescendants(running.child.pid!), signal);
         await sleep(pauseMs);
       }
       ground.allow();
@@ -129,7 +117,7 @@ describe('signals', { concurrency: 3 }, () => {
   ] as const)
     it(`HUP to a run that ${starter} started: exit ${status}`, async (t) => {
       const ground = makeGround(t, 2);
-      const words = [MAIN, ...runOf(ground, 1, [ground.patient])];
+      const words = [CLI, ...runOf(ground, 1, [ground.patient])];
       const child = spawn(starter, words, { stdio: 'ignore' });
       t.after(() => child.kill('SIGKILL'));
       const exit = once(child, 'exit');
@@ -145,7 +133,7 @@ it('the shell header passes on arguments, exported functions and odd variables',
   const { path } = makeGround(t, 0);
   const odd = { 'a.b': `it's "$(exit 3)" \\ \n two\n`, 'BASH_FUNC_f%%': '() {  echo called\n}' };
   const command = ['bash', '-c', 'f; printenv a.b FLOCKSTEP_NOHUP; echo "$1"', 'bash', '{}'];
-  const words = [MAIN, 'run', '--quiet', '--print', '--', ...command, ':::', 'x  *'];
+  const words = [CLI, 'run', '--quiet', '--print', '--', ...command, ':::', 'x  *'];
   const env = { PATH: process.env['PATH'], ...odd };
   const { stdout, stderr } = spawnSync('nohup', words, { cwd: path, env, encoding: 'utf8' });
   assert.deepEqual([stdout, stderr], [`called\n${odd['a.b']}\nx  *\n`, '']);

@@ -1,19 +1,18 @@
 /** The benchmarks run and fill their tables. Their figures are nobody's test. */
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { test } from 'node:test';
 import { promisify } from 'node:util';
 import type { BenchRecord } from '../../bench/page.ts';
+import { temporaryDirectory } from '../support/fs.ts';
 
 const main = resolve(import.meta.dirname, '../../bench/main.js');
 const run = promisify(execFile);
 
 test('the shortest benchmark of items has a figure in every cell, or names what is skipped', async (t) => {
-  const scratch = mkdtempSync(join(tmpdir(), 'flockstep-bench-test-'));
-  t.after(() => rmSync(scratch, { recursive: true, force: true }));
+  const scratch = temporaryDirectory(t);
   const json = join(scratch, 'result.json');
   const words = [main, '--short', '--only', 'items', '--json', json];
   const { stdout } = await run(process.execPath, words, { timeout: 500_000 });
@@ -42,8 +41,7 @@ test('the shortest benchmark of items has a figure in every cell, or names what 
 });
 
 test('the shortest benchmark of busy workers has both figures, or names what is skipped', async (t) => {
-  const scratch = mkdtempSync(join(tmpdir(), 'flockstep-bench-test-'));
-  t.after(() => rmSync(scratch, { recursive: true, force: true }));
+  const scratch = temporaryDirectory(t);
   const json = join(scratch, 'result.json');
   await run(process.execPath, [main, '--short', '--only', 'busy', '--json', json]);
 

@@ -18,12 +18,12 @@ import { add, headerSays, Peer } from '../calls/kit.ts';
 import { ProcessWorld } from '../calls/process-world.ts';
 import { shimForSuite, shimMissing } from '../fault/shim.ts';
 import { CallJob, type JobWish, type Role } from '../support/call-job.ts';
+import { isLong } from '../support/long.ts';
 
-const IS_LONG = process.env['FLOCKSTEP_TEST_LONG'] === '1';
 const AT_ONCE = 3;
 /** Of one test in its long form. */
 const LONG_MS = 1_800_000;
-const LIMIT = IS_LONG ? { timeout: LONG_MS } : {};
+const LIMIT = isLong ? { timeout: LONG_MS } : {};
 
 interface Point {
   readonly ids: string;
@@ -162,7 +162,7 @@ describe('crash points of calls', { skip: shimMissing, concurrency: AT_ONCE }, (
     assert.deepEqual([job.deaths.length, job.replied], [0, 16]);
   });
 
-  if (IS_LONG)
+  if (isLong)
     for (const each of POINTS)
       for (const phase of each.phases)
         it(`${each.ids}: ${nameOf(each, phase)}`, LIMIT, async () => {
@@ -188,7 +188,7 @@ describe('crash points of calls', { skip: shimMissing, concurrency: AT_ONCE }, (
       });
 
   it('C22: the replier is killed twice at each act of its recovery', LIMIT, async () => {
-    const [step, actsAtOnce] = IS_LONG ? [1, 1] : [3, 3];
+    const [step, actsAtOnce] = isLong ? [1, 1] : [3, 3];
     let acts = 0;
     for (let first = 1; ; first += step * actsAtOnce) {
       const job = await CallJob.run(shim, {
@@ -213,7 +213,7 @@ describe('crash points of calls', { skip: shimMissing, concurrency: AT_ONCE }, (
   });
 
   it('both are killed again and again, at any change of a file', LIMIT, async () => {
-    for (let seed = 1; seed <= (IS_LONG ? 200 : 3); seed += 1) {
+    for (let seed = 1; seed <= (isLong ? 200 : 3); seed += 1) {
       // Of the numbers that a linear congruence gives.
       const draw = (role: Role, life: number): number =>
         (seed * 48_271 + life * 16_807 + (role === 'replier' ? 0 : 69_621)) % 97;

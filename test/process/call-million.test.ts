@@ -5,16 +5,15 @@
  */
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join, resolve } from 'node:path';
+import { resolve } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { promisify } from 'node:util';
 import { COMPACTION_BYTES_MIN } from '../../src/calls/index.ts';
 import type { MillionPlan, MillionTold } from './call-million-child.ts';
+import { temporaryDirectory } from '../support/fs.ts';
+import { isLong } from '../support/long.ts';
 
 const child = resolve(import.meta.dirname, 'call-million-child.js');
-const isLong = process.env['FLOCKSTEP_TEST_LONG'] === '1';
 const SLOTS = 16;
 /** What a heap may differ by from one collection to another. */
 const HEAP_NOISE_BYTES = 1024 * 1024;
@@ -25,8 +24,7 @@ const run = async (
   context: TestContext,
   { count, persistent }: Omit<MillionPlan, 'root'>,
 ): Promise<MillionTold> => {
-  const root = mkdtempSync(join(tmpdir(), 'flockstep-million-'));
-  context.after(() => rmSync(root, { recursive: true, force: true, maxRetries: 5 }));
+  const root = temporaryDirectory(context);
   const { stdout } = await promisify(execFile)(
     process.execPath,
     ['--expose-gc', child, JSON.stringify({ root, count, persistent })],

@@ -1,13 +1,22 @@
 /** Real command lines on a real directory, none of which outlives its test. */
 import { spawn, spawnSync, type ChildProcess } from 'node:child_process';
-import { chmodSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { chmodSync, mkdirSync, readFileSync } from 'node:fs';
 import { writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join, resolve } from 'node:path';
+import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { isReport, type Report } from '../../src/records/index.ts';
+import { temporaryDirectory } from '../support/fs.ts';
+import {
+  capture,
+  childrenOf,
+  CLI,
+  procFile,
+  type Ended,
+  type Running,
+} from '../support/processes.ts';
 
-const main = resolve(import.meta.dirname, '../../src/cli/main.js');
+export type { Ended, Running };
+export { waitUntil } from '../support/wait.ts';
 
 /** A scratch directory with an `in` of small inputs and the scripts that tests run on them. */
 export interface Ground {
@@ -30,8 +39,7 @@ const script = (path: string, text: string): string => {
 };
 
 export const makeGround = (context: TestContext, inputs: number): Ground => {
-  const path = mkdtempSync(join(tmpdir(), 'flockstep-cli-'));
-  context.after(() => rmSync(path, { recursive: true, force: true, maxRetries: 5 }));
+  const path = temporaryDirectory(context);
   const input = join(path, 'in');
   mkdirSync(input);
   for (let index = 0; index < inputs; index += 1)
@@ -53,19 +61,6 @@ export const makeGround = (context: TestContext, inputs: number): Ground => {
     executions: () => readFileSync(marks, 'utf8').split('\n').slice(0, -1),
   };
 };
-
-export interface Ended {
-  readonly status: number | null;
-  readonly stdout: string;
-  readonly stderr: string;
-}
-
-export interface Running {
-  readonly child: ChildProcess;
-  readonly ended: Promise<Ended>;
-  /** Standard error so far. */
-  readonly words: () => string;
-}
 
 const LAUNCHERS = /^(FLOCKSTEP|SLURM|PMI|PMIX|PBS|LSB|LSF|OMPI|FLUX|JSM)_/;
 
@@ -99,7 +94,7 @@ export const flockstep = (
   const place = options.host === undefined ? [] : onHost(options.host);
   const shell =
     options.before === undefined ? [] : ['bash', '-c', `${options.before}; exec "$@"`, 'bash'];
-  const [program = '', ...rest] = [...place, ...shell, process.execPath, main, ...words];
+  const [program = '', ...rest] = [...place, ...shell, process.execPath, CLI, ...words];
   const child = spawn(program, rest, {
     cwd: options.cwd,
     env: { ...cleanEnvironment(), ...options.environment },
@@ -108,36 +103,23 @@ export const flockstep = (
     detached: true,
   });
   if (typeof options.stdin === 'string') child.stdin?.end(options.stdin);
-  let stdout = '';
-  let stderr = '';
-  child.stdout?.setEncoding('utf8').on('data', (text: string) => (stdout += text));
-  child.stderr?.setEncoding('utf8').on('data', (text: string) => (stderr += text));
-  const ended = new Promise<Ended>((settle) => {
-    child.once('close', (status) => settle({ status, stdout, stderr }));
-  });
+  const running = capture(child);
   // TERM twice lets it end what it started; its masters drain when it is gone.
   context.after(async () => {
     if (child.exitCode !== null || child.signalCode !== null) return;
     child.kill('SIGTERM');
     child.kill('SIGTERM');
-    await Promise.race([ended, new Promise((wake) => setTimeout(wake, 20_000).unref())]);
+    await Promise.race([running.ended, new Promise((wake) => setTimeout(wake, 20_000).unref())]);
     child.kill('SIGKILL');
   });
-  return { child, ended, words: () => stderr };
+  return running;
 };
 
 export const reportIn = (ended: Ended): Report => {
-  const value: unknown = JSON.parse(ended.stdout);
-  if (!isReport(value)) throw new Error(`no report: ${ended.stdout}`);
+  const value: unknown = JSON.parse(ended.stdout || 'null');
+  if (!isReport(value))
+    throw new Error(`no report, status ${ended.status}:\n${ended.stdout}${ended.stderr}`);
   return value;
-};
-
-export const waitUntil = async (condition: () => boolean, what: string): Promise<void> => {
-  const deadline = performance.now() + 60_000;
-  while (!condition()) {
-    if (performance.now() > deadline) throw new Error(`gave up waiting for ${what}`);
-    await new Promise((wake) => setTimeout(wake, 20));
-  }
 };
 
 /** The first answer that is ready. Root's overview is up to a heartbeat behind the masters. */
@@ -153,35 +135,9 @@ export const askUntil = async <T>(
   }
 };
 
-/** Process ids of the direct children of `pid`. */
-export const childrenOf = (pid: number): number[] =>
-  readdirSync('/proc')
-    .filter((name) => /^[0-9]+$/.test(name))
-    .map(Number)
-    .filter((candidate) => {
-      try {
-        const status = readFileSync(`/proc/${candidate}/stat`, 'utf8');
-        return Number(status.slice(status.lastIndexOf(')') + 2).split(' ')[1]) === pid;
-      } catch {
-        return false;
-      }
-    });
-
 /** The local master of that rank. */
 export const masterOf = (run: ChildProcess, rank: number): number | undefined =>
   childrenOf(run.pid ?? 0).find((pid) => {
-    try {
-      const words = readFileSync(`/proc/${pid}/cmdline`, 'utf8').split('\0');
-      return words[words.indexOf('--rank') + 1] === String(rank);
-    } catch {
-      return false;
-    }
+    const words = procFile(pid, 'cmdline').split('\0');
+    return words[words.indexOf('--rank') + 1] === String(rank);
   });
-
-export const isRunning = (pid: number): boolean => {
-  try {
-    return !/^State:\s+[ZX]/m.test(readFileSync(`/proc/${pid}/status`, 'utf8'));
-  } catch {
-    return false;
-  }
-};

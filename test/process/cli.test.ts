@@ -4,16 +4,9 @@ import { mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { golden } from '../support/golden.ts';
-import {
-  childrenOf,
-  flockstep,
-  isRunning,
-  makeGround,
-  masterOf,
-  reportIn,
-  waitUntil,
-} from './cli-helpers.ts';
-import { isLong } from './targets/support.ts';
+import { flockstep, makeGround, masterOf, reportIn, waitUntil } from './cli-helpers.ts';
+import { isLong } from '../support/long.ts';
+import { childrenOf, isRunning } from '../support/processes.ts';
 
 const oneLine = (text: string): string => {
   assert.match(text, /^[^\n]+\n$/, 'exactly one line');

@@ -7,7 +7,8 @@ import { readFileSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { seeded } from '../support/ledger-world.ts';
-import { childrenOf, flockstep, makeGround, reportIn, waitUntil } from './cli-helpers.ts';
+import { flockstep, makeGround, reportIn, waitUntil } from './cli-helpers.ts';
+import { childrenOf } from '../support/processes.ts';
 
 const ITEMS = 400;
 

@@ -1,11 +1,11 @@
 /** Completion in real shells: what each makes of the beginning of a command line. */
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { COMPLETIONS } from '../../src/cli/index.ts';
+import { temporaryDirectory } from '../support/fs.ts';
 
 /** What each line is completed to. */
 const LINES: readonly (readonly [string, string])[] = [
@@ -54,8 +54,7 @@ cat $1/told`;
 const SHELLS = { bash: BASH, fish: FISH, zsh: ZSH } as const;
 
 const completed = (context: TestContext, shell: keyof typeof SHELLS): string[] => {
-  const folder = mkdtempSync(join(tmpdir(), 'flockstep-completion-'));
-  context.after(() => rmSync(folder, { recursive: true, force: true }));
+  const folder = temporaryDirectory(context);
   mkdirSync(join(folder, 'folder'));
   writeFileSync(join(folder, 'case.txt'), '');
   writeFileSync(join(folder, 'script'), COMPLETIONS[shell]?.() ?? '');

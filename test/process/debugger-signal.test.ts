@@ -11,7 +11,8 @@ import { test, type TestContext } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { projectFiles, projectRoot } from '../tidy/files.ts';
 import { main } from './agent-helpers.ts';
-import { childrenOf, isRunning, makeGround, waitUntil, type Ground } from './cli-helpers.ts';
+import { makeGround, waitUntil, type Ground } from './cli-helpers.ts';
+import { isRunning, procFile, signalEach, withDescendants } from '../support/processes.ts';
 
 const NAMESPACE = process.geteuid?.() === 0 ? ['--net'] : ['--net', '--map-root-user'];
 const skip =
@@ -41,8 +42,7 @@ const startNode = (
     stdio: ['ignore', 'pipe', 'pipe'],
   });
   context.after(() => {
-    for (const pid of child.exitCode === null ? treeOf(child.pid ?? 0) : [])
-      spawnSync('kill', ['-KILL', `${pid}`]);
+    if (child.exitCode === null) signalEach(withDescendants(child.pid!), 'SIGKILL');
   });
   let said = '';
   for (const stream of [child.stdout, child.stderr])
@@ -54,21 +54,13 @@ const startNode = (
   return { pid: child.pid ?? 0, ended };
 };
 
-const treeOf = (pid: number): number[] => [pid, ...childrenOf(pid).flatMap(treeOf)];
-
 /** The listening TCP sockets in the namespace of a process. */
 const listenersOf = (pid: number): string[] =>
   readFileSync(`/proc/${pid}/net/tcp`, 'utf8')
     .split('\n')
     .filter((line) => line.trim().split(/\s+/)[3] === '0A');
 
-const commandLineOf = (pid: number): string => {
-  try {
-    return readFileSync(`/proc/${pid}/cmdline`, 'utf8');
-  } catch {
-    return '';
-  }
-};
+const commandLineOf = (pid: number): string => procFile(pid, 'cmdline');
 
 /** What the processes have noted since the last call, each kind once. */
 const takeEarly = ({ path }: Ground): string[] => {
@@ -87,7 +79,9 @@ test('a job goes on when all its Node processes get the signal', { skip }, async
   const ground = makeGround(context, 4);
   const { pid, ended } = startNode(context, ground, runWords(ground));
   await waitUntil(() => ground.executions().length === 2, 'a command of each master');
-  const ours = treeOf(pid).filter((each) => commandLineOf(each).startsWith(process.execPath));
+  const ours = withDescendants(pid).filter((each) =>
+    commandLineOf(each).startsWith(process.execPath),
+  );
   const lines = ours.map(commandLineOf).join('\n');
   for (const kind of ['\0run\0', '\0master\0', 'lock-process-child.js', 'workers/host.js'])
     assert.ok(lines.includes(kind), kind);

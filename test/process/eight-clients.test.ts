@@ -22,16 +22,12 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { openCountingMount, type CountingMount } from '../../bench/counting-mount.ts';
 import { paceFor } from '../../src/members/index.ts';
 import { bindfsMissing } from '../support/mounts.ts';
-import {
-  cliArgv,
-  isLong,
-  publishedResults,
-  reportOf,
-  start,
-  waitUntil,
-  type Started,
-} from './targets/support.ts';
+import { cliArgv, publishedResults, start, type Started } from './targets/support.ts';
 import { SerialQueue } from '../../src/ports/index.ts';
+import { isLong } from '../support/long.ts';
+import { waitUntil } from '../support/wait.ts';
+import { reportIn } from './cli-helpers.ts';
+import { signalEach } from '../support/processes.ts';
 
 const SIZES = isLong ? [3, 8, 16] : [3, 8];
 const TTL_S = isLong ? 30 : 8;
@@ -68,12 +64,7 @@ interface Ground {
 
 /** Masters first, then their mounts, then the files: nothing is removed through a mount. */
 const clear = async ({ root, mounts, masters }: Ground): Promise<void> => {
-  for (const { pid } of masters)
-    try {
-      process.kill(-pid, 'SIGKILL');
-    } catch {
-      // It has ended.
-    }
+  for (const { pid } of masters) signalEach([-pid], 'SIGKILL');
   await Promise.allSettled(masters.map(({ ended }) => ended));
   for (const mount of mounts) await mount.close();
   const outside = statSync(root).dev;
@@ -194,7 +185,7 @@ const story = async (context: TestContext, ground: Ground, size: number): Promis
   for (const [rank, end] of ends.entries())
     assert.equal(end.status, rank === lost ? null : 0, `master ${rank} of ${size}: ${end.stderr}`);
   // Root reports for all.
-  const reports = ends.filter(({ stdout }) => stdout !== '').map(reportOf);
+  const reports = ends.filter(({ stdout }) => stdout !== '').map(reportIn);
   assert.deepEqual(
     reports.map((each) => [each.verified, each.clients, each.masters, each.published]),
     [[true, size - 1, size - 1, quick + 1]],

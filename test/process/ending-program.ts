@@ -22,7 +22,7 @@ import {
   type MasterOutcome,
 } from 'flockstep';
 import { startCluster, type ClusterOptions, type TestCluster } from 'flockstep/testing';
-import { childrenOf } from './cli-helpers.ts';
+import { childrenOf } from '../support/processes.ts';
 
 const LONG_MS = 600_000;
 const LIMITS = {

@@ -13,7 +13,8 @@ import {
   MemoryKills,
   Neighbours,
 } from '../../src/workers/index.ts';
-import { SEED, itemId, until } from './workers-helpers.ts';
+import { SEED, itemId } from './workers-helpers.ts';
+import { waitUntil } from '../support/wait.ts';
 
 interface Started {
   readonly pool: HostedWorkerPool;
@@ -58,7 +59,7 @@ const start = async (
   });
   let token = 0;
   const run = async (script: string): Promise<string> => {
-    await until(() => ready.size > 0, 'a ready worker');
+    await waitUntil(() => ready.size > 0, 'a ready worker');
     const worker = [...ready][0] ?? 0;
     ready.delete(worker);
     token += 1;
@@ -68,7 +69,7 @@ const start = async (
     const argv = ['sh', '-c', script];
     pool.assign(worker, { item: itemId(1), token: own, argv, environment, timeoutMs: 0 });
     const found = (): CommandResult | undefined => results.find((each) => each.token === own);
-    await until(() => found() !== undefined, script);
+    await waitUntil(() => found() !== undefined, script);
     return Buffer.from(found()?.stdoutBase64 ?? '', 'base64')
       .toString('utf8')
       .trim();
@@ -95,10 +96,10 @@ test('commands that run at once have other devices, and a master waits until the
   const say = 'echo "$CUDA_VISIBLE_DEVICES"';
   const said = await Promise.all([first.run(say), first.run(say), second.run(say)]);
   assert.deepEqual(said.toSorted(), ['4', '5', '6']);
-  await until(() => first.ready.size === 2, 'the first to be idle');
+  await waitUntil(() => first.ready.size === 2, 'the first to be idle');
   assert.equal(second.ready.size, 1, 'one worker has none');
   await first.pool.shutdown({ seed: SEED, graceMs: 5_000 });
-  await until(() => second.ready.size === 2, 'devices that were given back');
+  await waitUntil(() => second.ready.size === 2, 'devices that were given back');
 });
 
 test('each execution has a fresh scratch directory, which is gone afterwards', async (context) => {
@@ -108,7 +109,7 @@ test('each execution has a fresh scratch directory, which is gone afterwards', a
     'ls "$FLOCKSTEP_SCRATCH"; echo x >"$FLOCKSTEP_SCRATCH/x"; echo "$FLOCKSTEP_SCRATCH"; kill -9 $$';
   const paths = [await run(say), await run(say)];
   assert.notEqual(paths[0], paths[1]);
-  await until(() => !paths.some(existsSync), 'scratch directories to go');
+  await waitUntil(() => !paths.some(existsSync), 'scratch directories to go');
   await pool.shutdown({ seed: SEED, graceMs: 5_000 });
   assert.ok(!existsSync(join(paths[0] ?? '', '..')));
 });
@@ -133,7 +134,7 @@ test('--setup runs once for all masters of a host, before any command', async (c
 test('a master whose --setup failed says so with its last lines', async (context) => {
   const setup = 'echo one >&2; echo no such image >&2; exit 4';
   const { deaths, ready } = await start(new Site(context), { setup });
-  await until(() => deaths.length > 0, 'the failure');
+  await waitUntil(() => deaths.length > 0, 'the failure');
   const [error] = deaths;
   assert.ok(isFlockstepError(error) && error.code === 'E_SETUP');
   assert.match(error.message, /exit status 4\): one \/ no such image$/);

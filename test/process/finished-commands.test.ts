@@ -7,7 +7,7 @@ import type { ItemResult } from '../../src/job/index.ts';
 import { readResults } from '../../src/index.ts';
 import { flockstep, makeGround, waitUntil, type Running } from './cli-helpers.ts';
 import { recordsIn } from './job-files.ts';
-import { processesWith } from './workers-helpers.ts';
+import { processesWith } from '../support/processes.ts';
 
 interface Job {
   readonly path: string;

@@ -1,18 +1,16 @@
 /** A process whose file calls hang says so and ends (docs/limits.md): in the call, and on its way out. */
 import assert from 'node:assert/strict';
 import { execFileSync, spawn, spawnSync } from 'node:child_process';
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { silenceMsOf } from '../../src/cli/index.ts';
+import { temporaryDirectory } from '../support/fs.ts';
 
 const guard = resolve(import.meta.dirname, '../../src/cli/guard.js');
 
 /** A name whose opening never returns: nobody writes there. */
 const endless = (t: TestContext): string => {
-  const directory = mkdtempSync(join(tmpdir(), 'flockstep-guard-'));
-  t.after(() => rmSync(directory, { recursive: true, force: true }));
+  const directory = temporaryDirectory(t);
   const path = join(directory, 'fifo');
   execFileSync('mkfifo', [path]);
   return path;

@@ -2,27 +2,20 @@
 import assert from 'node:assert/strict';
 import { spawn, spawnSync } from 'node:child_process';
 import { readFileSync, readdirSync, writeFileSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
-import { openResult } from '../../src/records/index.ts';
 import { flockstep, makeGround, reportIn } from './cli-helpers.ts';
-import { visibleResults } from './bad-input-helpers.ts';
-
-const MAIN = resolve(import.meta.dirname, '../../src/cli/main.js');
+import { CLI } from '../support/processes.ts';
+import { recordsIn } from './job-files.ts';
 
 const namesIn = (output: string): string[] =>
-  visibleResults(output)
-    .map((item) => {
-      const path = join(output, 'results', item.slice(0, 2), `${item}.json`);
-      const opened = openResult(readFileSync(path));
-      assert.ok(opened.ok);
-      return opened.value.name ?? '';
-    })
+  recordsIn(output, 'results')
+    .map(({ name }) => name ?? '')
     .toSorted();
 
 /** A command line in bash, whose own processes end with it. */
 const bash = async (context: TestContext, cwd: string, line: string): Promise<string> => {
-  const child = spawn('bash', ['-c', line, 'bash', process.execPath, MAIN], {
+  const child = spawn('bash', ['-c', line, 'bash', process.execPath, CLI], {
     cwd,
     stdio: ['ignore', 'pipe', 'pipe'],
     detached: true,

@@ -1,19 +1,10 @@
 /** `flockstep inspect` on files of a test's own. */
 import assert from 'node:assert/strict';
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { isInspection, type Inspection } from '../../src/records/index.ts';
 import { flockstep, type Ended } from './cli-helpers.ts';
 
 export type File = Inspection['files'][number];
-
-export const scratch = (context: TestContext): string => {
-  const path = mkdtempSync(join(tmpdir(), 'flockstep-inspect-'));
-  context.after(() => rmSync(path, { recursive: true, force: true }));
-  return path;
-};
 
 export const run = (
   context: TestContext,

@@ -16,10 +16,11 @@ import { sealRecord, sealText, CALL_LIFE } from '../../src/records/index.ts';
 import { clientOf, sessionOf, slotOf } from '../calls/journal-changes.ts';
 import { golden } from '../support/golden.ts';
 import { callOf, EPOCH, INCARNATION, SESSION } from '../support/inspect-records.ts';
-import { factsOf, lookedAt, scratch } from './inspect-helpers.ts';
+import { factsOf, lookedAt } from './inspect-helpers.ts';
+import { temporaryDirectory } from '../support/fs.ts';
 
 const segment = (context: TestContext, lines: readonly string[], end = '\n'): string => {
-  const path = join(scratch(context), '2.1.ndjson');
+  const path = join(temporaryDirectory(context), '2.1.ndjson');
   writeFileSync(path, lines.join('\n') + end);
   return path;
 };
@@ -88,7 +89,7 @@ describe('journals of calls', () => {
   });
 
   it('the record of a life', async (context) => {
-    const path = join(scratch(context), '4.json');
+    const path = join(temporaryDirectory(context), '4.json');
     writeFileSync(
       path,
       sealRecord({ schema: CALL_LIFE.schema, life: 3, incarnation: INCARNATION }),

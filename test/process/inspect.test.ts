@@ -24,7 +24,8 @@ import {
   SESSION,
 } from '../support/inspect-records.ts';
 import { flockstep, makeGround } from './cli-helpers.ts';
-import { factsOf, looked, lookedAt, run, scratch, type File } from './inspect-helpers.ts';
+import { factsOf, looked, lookedAt, run, type File } from './inspect-helpers.ts';
+import { temporaryDirectory } from '../support/fs.ts';
 
 const filesBelow = (root: string): string[] =>
   readdirSync(root, { recursive: true, withFileTypes: true })
@@ -63,7 +64,7 @@ test('every file that a job leaves is known, and holds', async (context) => {
 
 describe('calls and replies', () => {
   it('a call: who asks whom for what, where', async (context) => {
-    const path = join(scratch(context), `${SESSION}.3.7.json`);
+    const path = join(temporaryDirectory(context), `${SESSION}.3.7.json`);
     writeFileSync(path, callOf());
     const { status, stdout } = await run(context, [path]);
     assert.equal(status, 0);
@@ -71,7 +72,7 @@ describe('calls and replies', () => {
   });
 
   it('a call whose work was changed and sealed again does not hold', async (context) => {
-    const path = join(scratch(context), `${SESSION}.3.7.json`);
+    const path = join(temporaryDirectory(context), `${SESSION}.3.7.json`);
     const text = callOf().replace('"interval":60', '"interval":61');
     const { digest: _digest, ...body } = JSON.parse(text) as { digest: string };
     writeFileSync(path, sealRecord(body));
@@ -81,7 +82,7 @@ describe('calls and replies', () => {
   });
 
   it('a call under the name of another does not hold', async (context) => {
-    const path = join(scratch(context), `${SESSION}.3.8.json`);
+    const path = join(temporaryDirectory(context), `${SESSION}.3.8.json`);
     writeFileSync(path, callOf());
     const file = await lookedAt(context, path);
     assert.equal(file.exitCode, 1);
@@ -89,7 +90,7 @@ describe('calls and replies', () => {
   });
 
   it('replies: done, refused by header, not let in, not authentic', async (context) => {
-    const folder = scratch(context);
+    const folder = temporaryDirectory(context);
     const cases: [string, Parameters<typeof replyOf>[0], RegExp][] = [
       ['done', {}, /^rank-0 to rank-1, answered: OK/],
       ['misordered', { headerStatus: 10063 }, /refused: SEQ_MISORDERED/],
@@ -118,7 +119,7 @@ describe('calls and replies', () => {
   });
 
   it('the verifier is checked with the cluster key, and only then', async (context) => {
-    const folder = scratch(context);
+    const folder = temporaryDirectory(context);
     const [right, wrong] = ['right', 'wrong'].map((name) => {
       const path = join(folder, name);
       writeFileSync(path, name.repeat(8), { mode: 0o600 });
@@ -153,7 +154,7 @@ describe('calls and replies', () => {
   });
 
   it('a person can read one with jq', async (context) => {
-    const path = join(scratch(context), 'call.json');
+    const path = join(temporaryDirectory(context), 'call.json');
     writeFileSync(path, callOf());
     try {
       execFileSync('jq', ['--version']);
@@ -168,7 +169,7 @@ describe('calls and replies', () => {
 
 describe('registers', () => {
   it('tells both lines and which one is current', async (context) => {
-    const path = join(scratch(context), `${INCARNATION}.json`);
+    const path = join(temporaryDirectory(context), `${INCARNATION}.json`);
     writeFileSync(path, registerOf(4, 5));
     const { status, stdout } = await run(context, [path]);
     assert.equal(status, 0);
@@ -176,7 +177,7 @@ describe('registers', () => {
   });
 
   it('a torn line beside a whole one is no fault; none whole is', async (context) => {
-    const folder = scratch(context);
+    const folder = temporaryDirectory(context);
     const torn = registerOf(4, 5);
     torn.fill('x', 20, 60);
     const path = join(folder, 'torn.json');
@@ -192,7 +193,7 @@ describe('registers', () => {
   });
 
   it('a frame in the wrong line, or of another master, does not hold', async (context) => {
-    const path = join(scratch(context), `${'c'.repeat(32)}.json`);
+    const path = join(temporaryDirectory(context), `${'c'.repeat(32)}.json`);
     writeFileSync(path, registerOf(5, 4));
     const file = await lookedAt(context, path);
     assert.equal(file.exitCode, 1);
@@ -200,7 +201,7 @@ describe('registers', () => {
   });
 
   it('tells the mail that it rings, and what stands inside', async (context) => {
-    const path = join(scratch(context), 'rings.json');
+    const path = join(temporaryDirectory(context), 'rings.json');
     const name = `${SESSION}.3.7`;
     const envelope = JSON.parse(callOf()) as object;
     const bells = [
@@ -219,7 +220,7 @@ describe('registers', () => {
   });
 
   it('a register that nobody has written yet', async (context) => {
-    const path = join(scratch(context), 'blank.json');
+    const path = join(temporaryDirectory(context), 'blank.json');
     writeFileSync(path, ' '.repeat(8192));
     golden(context, (await lookedAt(context, path)).headline);
   });
@@ -249,7 +250,7 @@ describe('what cannot be told', () => {
   ];
 
   it('one line for each, and the status that fits', async (context) => {
-    const folder = scratch(context);
+    const folder = temporaryDirectory(context);
     const paths = contents.map(([name, text]) => {
       const path = join(folder, name);
       writeFileSync(path, text);
@@ -267,7 +268,7 @@ describe('what cannot be told', () => {
   });
 
   it('what is no file, or too large, or may not be read', async (context) => {
-    const folder = scratch(context);
+    const folder = temporaryDirectory(context);
     const at = (name: string): string => join(folder, name);
     mkdirSync(at('directory'));
     execFileSync('mkfifo', [at('fifo')]);
@@ -288,7 +289,7 @@ describe('what cannot be told', () => {
   });
 
   it('L6: a file of 200 MB is told by its size and not read, unless it begins like a large kind', async (context) => {
-    const folder = scratch(context);
+    const folder = temporaryDirectory(context);
     const names = { zeros: '', job: '{"schema":"flockstep-job-v1",' };
     const paths = Object.entries(names).map(([name, text]) => {
       const path = join(folder, name);
@@ -309,7 +310,7 @@ describe('what cannot be told', () => {
   });
 
   it('a bad file does not hide a good one, and a link to a record is followed', async (context) => {
-    const folder = scratch(context);
+    const folder = temporaryDirectory(context);
     writeFileSync(join(folder, 'call.json'), callOf());
     symlinkSync('call.json', join(folder, 'link'));
     const { status, stdout, stderr } = await run(context, [
@@ -330,7 +331,7 @@ describe('what cannot be told', () => {
   });
 
   it('control characters of a record do not reach the terminal', async (context) => {
-    const path = join(scratch(context), '1.json');
+    const path = join(temporaryDirectory(context), '1.json');
     const body = { schema: 'flockstep-abort-v1', epoch: EPOCH, view: 1, incarnation: INCARNATION };
     const rest = { rank: 0, failedGeneration: '0', code: 'E_LOCK', text: 'a\u001b[31mb' };
     writeFileSync(path, sealRecord({ ...body, ...rest }));

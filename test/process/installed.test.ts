@@ -7,7 +7,9 @@ import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { isLong, publishedResults, repository, scratchDirectory } from './targets/support.ts';
+import { publishedResults, repository } from './targets/support.ts';
+import { temporaryDirectory } from '../support/fs.ts';
+import { isLong } from '../support/long.ts';
 
 /** What a test runner and `npm test` leave in the environment is for this checkout. */
 const FOREIGN = /^(NODE_TEST_CONTEXT|INIT_CWD|npm_(package|lifecycle|command|config_.*prefix).*)$/;
@@ -53,7 +55,7 @@ const runsMainJob = (root: string, command: string): void => {
 };
 
 test('from a tarball, global: the command runs the main job, and the manual page is there', (context) => {
-  const root = scratchDirectory(context);
+  const root = temporaryDirectory(context);
   const prefix = join(root, 'prefix');
   const words = ['--global', '--prefix', prefix, '--allow-scripts=fs-ext'];
   npm(root, 'install', ...QUIETLY, ...words, packed(root));
@@ -72,7 +74,7 @@ test(
   'on another release of Node: the package installs, compiles its addon and runs the main job',
   { skip: otherNode === undefined ? 'FLOCKSTEP_TEST_NODE_PREFIX names no other Node' : false },
   (context) => {
-    const root = scratchDirectory(context);
+    const root = temporaryDirectory(context);
     const prefix = otherNode ?? '';
     const variables = [
       `PATH=${join(prefix, 'bin')}:${process.env['PATH'] ?? ''}`,
@@ -118,7 +120,7 @@ const compile = (project: string): void => {
 };
 
 test('from a tarball, in a project: the command, and I17: the examples of the library compile and run', (context) => {
-  const root = scratchDirectory(context);
+  const root = temporaryDirectory(context);
   const project = projectWith(root, packed(root));
   runsMainJob(root, join(project, 'node_modules/.bin/flockstep'));
   writeFileSync(join(project, 'package.json'), JSON.stringify({ type: 'module', private: true }));
@@ -158,7 +160,7 @@ for (const version of ['11', '12'])
         : 'only with FLOCKSTEP_TEST_LONG=1: it installs all development packages',
     },
     (context) => {
-      const root = scratchDirectory(context);
+      const root = temporaryDirectory(context);
       const tool = join(root, 'tool');
       npm(root, 'install', ...QUIETLY, '--prefix', tool, `npm@${version}`);
       const own = join(tool, 'node_modules/npm/bin/npm-cli.js');

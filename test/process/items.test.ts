@@ -4,7 +4,8 @@ import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { makeGround, type Ground } from './cli-helpers.ts';
-import { printedIn, recordsIn, runToEnd, sha256 } from './job-files.ts';
+import { printedIn, recordsIn, runToEnd } from './job-files.ts';
+import { sha256 } from '../support/fs.ts';
 
 const INI = 'x = 1\n';
 const NAMES = ['1', '2', '3', 'caseA/config.ini', 'caseB/config.ini'];

@@ -1,14 +1,10 @@
 /** What a finished run leaves for people and scripts: its records, by the names of their inputs. */
 import assert from 'node:assert/strict';
-import { createHash } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { type Report, openResult, type Result } from '../../src/records/index.ts';
 import { flockstep, reportIn, type Ground } from './cli-helpers.ts';
-
-export const sha256 = (bytes: Uint8Array | string): string =>
-  createHash('sha256').update(bytes).digest('hex');
 
 /** Every record below a folder of the output directory; each must open and stand below its key. */
 export const recordsIn = (

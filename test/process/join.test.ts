@@ -7,8 +7,7 @@ import { join, type Cluster, type FlockstepError, type JoinOptions } from '../..
 import { outputLayout, openResult } from '../../src/records/index.ts';
 import { startCluster } from '../../src/testing/index.ts';
 import { makeGround, type Ground } from './cli-helpers.ts';
-
-const isLong = process.env['FLOCKSTEP_TEST_LONG'] === '1';
+import { isLong } from '../support/long.ts';
 
 const optionsOf = (ground: Ground, size: number, rank: number): JoinOptions => ({
   dir: joinPath(ground.path, 'coordination'),

@@ -7,14 +7,10 @@ import assert from 'node:assert/strict';
 import { existsSync, mkdirSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
-import {
-  publishedResults,
-  reportOf,
-  repository,
-  scratchDirectory,
-  start,
-  waitUntil,
-} from './targets/support.ts';
+import { publishedResults, repository, start } from './targets/support.ts';
+import { temporaryDirectory } from '../support/fs.ts';
+import { waitUntil } from '../support/wait.ts';
+import { reportIn } from './cli-helpers.ts';
 
 const ITEMS = 12;
 
@@ -33,7 +29,7 @@ const program = (path: string, lines: readonly string[]): string => {
 
 /** A directory with a blank in its name: quoting is what these scripts can get wrong. */
 const setUp = (context: TestContext): Site => {
-  const root = join(scratchDirectory(context), 'a job');
+  const root = join(temporaryDirectory(context), 'a job');
   const bin = join(root, 'bin');
   mkdirSync(bin, { recursive: true });
   mkdirSync(join(root, 'in'));
@@ -91,7 +87,7 @@ const onPbs = async (
   });
   const ended = await job.ended;
   assert.equal(ended.status, 0, ended.stderr);
-  const report = reportOf(ended) as ReturnType<typeof reportOf> & { run: string };
+  const report = reportIn(ended) as ReturnType<typeof reportIn> & { run: string };
   assert.deepEqual(
     [report.exitCode, report.masters, report.published, report.run],
     [0, expected.masters, ITEMS, '4711.head'],

@@ -4,12 +4,10 @@ import { spawnSync } from 'node:child_process';
 import { chmodSync, existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { fileURLToPath } from 'node:url';
 import { whyTooLow } from '../../src/cli/index.ts';
 import { golden } from '../support/golden.ts';
 import { makeGround } from './cli-helpers.ts';
-
-const MAIN = fileURLToPath(new URL('../../src/cli/main.js', import.meta.url));
+import { CLI } from '../support/processes.ts';
 
 test('C9: what is needed grows with masters and workers', (t) => {
   const plenty = { files: Infinity, processes: Infinity };
@@ -46,7 +44,7 @@ for (const [limit, named, who] of [
           `ulimit ${limit} && exec ${who} "$@"`,
           'bash',
           process.execPath,
-          MAIN,
+          CLI,
           ...words,
           '--',
           'cat',

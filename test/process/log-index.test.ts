@@ -2,14 +2,13 @@
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { join } from 'node:path';
 import { test } from 'node:test';
 import { layout } from '../../src/records/index.ts';
 import { extractLog, IndexedLogs, LogWriter } from '../../src/workers/index.ts';
 import { flockstep, makeGround } from './cli-helpers.ts';
-import { sha256 } from './job-files.ts';
-
-const MAIN = resolve(import.meta.dirname, '../../src/cli/main.js');
+import { sha256 } from '../support/fs.ts';
+import { CLI } from '../support/processes.ts';
 
 /** Logs `count` items, and one more that runs and prints from before the first until after the last. */
 const writeLog = async (path: string, count: number, token = 1): Promise<void> => {
@@ -43,7 +42,7 @@ const measured = (...words: readonly string[]): { stdout: string; bytes: number 
   const script = '"$@"; cat /proc/$$/io >&2';
   const { stdout, stderr } = spawnSync(
     'sh',
-    ['-c', script, 'sh', process.execPath, MAIN, ...words],
+    ['-c', script, 'sh', process.execPath, CLI, ...words],
     { encoding: 'utf8' },
   );
   return { stdout, bytes: Number(/^rchar: (\d+)$/m.exec(stderr)?.[1]) };

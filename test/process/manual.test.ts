@@ -4,12 +4,12 @@
  */
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import Papa from 'papaparse';
 import { repository } from './targets/support.ts';
+import { temporaryDirectory } from '../support/fs.ts';
 
 /** Lines that need a cluster or a symbolic executor, or install something. */
 const ELSEWHERE = /\b(?:srun|sbatch|ssh|qsub|npm|submit|explore)\b/;
@@ -17,8 +17,7 @@ const ELSEWHERE = /\b(?:srun|sbatch|ssh|qsub|npm|submit|explore)\b/;
 const SOLVER = '#!/bin/sh\ntest -f "$1" || exit 3\necho "s SATISFIABLE"\nexit 10\n';
 
 const fixtures = (context: TestContext): string => {
-  const place = mkdtempSync(join(tmpdir(), 'flockstep-manual-'));
-  context.after(() => rmSync(place, { recursive: true, force: true }));
+  const place = temporaryDirectory(context);
   const program = (path: string, text: string): void =>
     writeFileSync(join(place, path), text, { mode: 0o755 });
   for (const directory of ['bin', 'instances', 'cases/old', 'cases/alpha'])

@@ -5,7 +5,8 @@ import { existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { Neighbours, newScratch, processMark } from '../../src/workers/index.ts';
-import { temporaryDirectory, until } from './workers-helpers.ts';
+import { temporaryDirectory } from '../support/fs.ts';
+import { waitUntil } from '../support/wait.ts';
 
 const takeLowest = (neighbours: Neighbours): number | undefined =>
   neighbours.change((others, own) => {
@@ -47,9 +48,9 @@ test('of a master that was killed nothing stays, once its commands have ended', 
   assert.equal(takeLowest(meet(context, place)), 3, 'its commands still run');
   assert.ok(existsSync(left));
   host.kill('SIGKILL');
-  await until(() => processMark(host.pid ?? 0) === null, 'the end of the host');
+  await waitUntil(() => processMark(host.pid ?? 0) === null, 'the end of the host');
   assert.equal(takeLowest(meet(context, place)), 2);
-  await until(() => !readdirSync(own).includes('dead.json'), 'the dead to be forgotten');
+  await waitUntil(() => !readdirSync(own).includes('dead.json'), 'the dead to be forgotten');
   assert.ok(!existsSync(left));
   assert.ok(existsSync(foreign), 'no scratch directory');
 });

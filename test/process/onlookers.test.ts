@@ -15,6 +15,7 @@ import {
   type Ended,
   type Ground,
 } from './cli-helpers.ts';
+import { CLI } from '../support/processes.ts';
 
 interface Told {
   /** Each notice: its variables and its text. */
@@ -147,9 +148,8 @@ test('a notice that takes too long is ended, with all that it started', async (t
 
 test('a notice may ask for results: its numbers are no options', async (t) => {
   const ground = makeGround(t, 2);
-  const main = join(import.meta.dirname, '../../src/cli/main.js');
   const list = join(ground.path, 'list');
-  const ask = `'${process.execPath}' '${main}' results "$FLOCKSTEP_JOB" >'${list}'`;
+  const ask = `'${process.execPath}' '${CLI}' results "$FLOCKSTEP_JOB" >'${list}'`;
   const { stderr } = await run(t, ground, ['--notify', ask, '--', 'cat', '{}']).ended;
   assert.equal(readFileSync(list, 'utf8').trimEnd().split('\n').length, 2, stderr);
 });

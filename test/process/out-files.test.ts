@@ -5,7 +5,8 @@ import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { readResults } from '../../src/index.ts';
 import { isLong } from '../support/long.ts';
-import { childrenOf, flockstep, makeGround, reportIn, type Ground } from './cli-helpers.ts';
+import { flockstep, makeGround, reportIn, type Ground } from './cli-helpers.ts';
+import { childrenOf } from '../support/processes.ts';
 
 /** Runs `script` with the input as $1, and with {out} as its working directory. */
 const run = (t: TestContext, ground: Ground, options: readonly string[], script: string) =>

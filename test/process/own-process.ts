@@ -1,9 +1,9 @@
 /** A Node program in a process of its own, which must end by itself. */
 import assert from 'node:assert/strict';
 import { spawn, type ChildProcess } from 'node:child_process';
-import { once } from 'node:events';
 import { fileURLToPath } from 'node:url';
 import type { TestContext } from 'node:test';
+import { capture } from '../support/processes.ts';
 
 const LEFT_TIMERS = fileURLToPath(new URL('../support/left-timers.js', import.meta.url));
 const LIMIT_MS = 60_000;
@@ -29,10 +29,7 @@ export const startProgram = (
     killSignal: 'SIGKILL',
   });
   context.after(() => void child.kill('SIGKILL'));
-  let [stdout, stderr] = ['', ''];
-  child.stdout.setEncoding('utf8').on('data', (text: string) => (stdout += text));
-  child.stderr.setEncoding('utf8').on('data', (text: string) => (stderr += text));
-  const ended = once(child, 'close').then(() => {
+  const ended = capture(child).ended.then(({ stdout, stderr }) => {
     const said = `${words.join(' ')}\n${stdout}${stderr}`;
     assert.equal(child.signalCode, null, `it did not end by itself: ${said}`);
     assert.equal(child.exitCode, 0, said);

@@ -7,6 +7,7 @@ import { test, type TestContext } from 'node:test';
 import { main } from './agent-helpers.ts';
 import { makeGround } from './cli-helpers.ts';
 import { missingPrograms, publishedResults, repository } from './targets/support.ts';
+import { capture } from '../support/processes.ts';
 
 const skip = missingPrograms({ python3: 'python3' });
 const client = resolve(repository, 'docs/examples/python');
@@ -19,24 +20,14 @@ interface Said {
   readonly [name: string]: unknown;
 }
 
-const member = (context: TestContext, options: object): Promise<Said> => {
+const member = async (context: TestContext, options: object): Promise<Said> => {
   const plan = { client, command: [process.execPath, main], options };
   const program = join(repository, 'test/process/targets/member.py');
   const child = spawn('python3', [program, JSON.stringify(plan)], {
     stdio: ['ignore', 'pipe', 'inherit'],
   });
   context.after(() => child.kill('SIGKILL'));
-  let text = '';
-  child.stdout.setEncoding('utf8').on('data', (part: string) => (text += part));
-  return new Promise((settle, reject) => {
-    child.once('close', () => {
-      try {
-        settle(JSON.parse(text) as Said);
-      } catch (error) {
-        reject(error as Error);
-      }
-    });
-  });
+  return JSON.parse((await capture(child).ended).stdout) as Said;
 };
 
 test('two members in Python: items, calls, exchanges and messages', { skip }, async (context) => {

@@ -7,6 +7,7 @@ import { test, type TestContext } from 'node:test';
 import { isQualification, type Qualification } from '../../src/records/index.ts';
 import { golden, maskRun } from '../support/golden.ts';
 import { flockstep, makeGround, reportIn, waitUntil, type Ended } from './cli-helpers.ts';
+import { capture } from '../support/processes.ts';
 
 const CLIENT_MASTER = resolve(import.meta.dirname, '../support/qualify-master.js');
 
@@ -27,13 +28,7 @@ const asClient = (
     stdio: ['ignore', 'pipe', 'pipe'],
   });
   context.after(() => child.kill('SIGKILL'));
-  let stdout = '';
-  let stderr = '';
-  child.stdout.setEncoding('utf8').on('data', (text: string) => (stdout += text));
-  child.stderr.setEncoding('utf8').on('data', (text: string) => (stderr += text));
-  return new Promise((settle) => {
-    child.once('close', (status) => settle({ status, stdout, stderr }));
-  });
+  return capture(child).ended;
 };
 
 test('one host is one client: exit 1 on every master, ranks by a race', async (context) => {

@@ -8,7 +8,8 @@ import { existsSync, readdirSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { amount } from '../support/long.ts';
-import { Job, waitUntil } from '../support/renewal-job.ts';
+import { Job } from '../support/renewal-job.ts';
+import { waitUntil } from '../support/wait.ts';
 
 const GENERATIONS = amount('FLOCKSTEP_GENERATIONS', 25, 1_000);
 const SAMPLES = 10;

@@ -7,7 +7,8 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { isRenewalRequest, type RenewalRequest, type Frame } from '../../src/records/index.ts';
 import { capacityOf, encodeLine } from '../../src/members/index.ts';
 import { readRegister } from '../support/read-register.ts';
-import { Job, waitUntil } from '../support/renewal-job.ts';
+import { Job } from '../support/renewal-job.ts';
+import { waitUntil } from '../support/wait.ts';
 
 const registersOf = (job: Job): string[] =>
   readdirSync(join(job.dir, 'registers'))

@@ -7,7 +7,8 @@ import { test } from 'node:test';
 import { readResults, type ItemResult } from '../../src/index.ts';
 import { segmentStart } from '../../src/records/index.ts';
 import { flockstep, makeGround, waitUntil } from './cli-helpers.ts';
-import { recordsIn, runWords, sha256 } from './job-files.ts';
+import { recordsIn, runWords } from './job-files.ts';
+import { sha256 } from '../support/fs.ts';
 
 const resultsOf = async (output: string): Promise<Map<string, ItemResult>> => {
   const found = new Map<string, ItemResult>();

@@ -5,10 +5,10 @@ import { chmodSync, lstatSync, readdirSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { makeGround, type Ground } from './cli-helpers.ts';
+import { CLI } from '../support/processes.ts';
 
 const COLLEAGUE = 54_321;
 const skip = process.getuid?.() === 0 ? false : 'needs root, to be two users';
-const main = resolve(import.meta.dirname, '../../src/cli/main.js');
 const asUser = resolve(import.meta.dirname, '../support/as-user.js');
 
 const say = (ground: Ground, ...words: string[]) =>
@@ -26,7 +26,7 @@ const jobWithMask = (context: TestContext, mask: number): Ground => {
   chmodSync(ground.path, 0o755);
   const before = process.umask(mask);
   const words = ['run', '--input', ground.input, '--output', ground.output, '--', ground.quick];
-  const { status, stderr } = say(ground, main, ...words, '{}');
+  const { status, stderr } = say(ground, CLI, ...words, '{}');
   process.umask(before);
   assert.equal(status, 0, stderr);
   return ground;

@@ -10,8 +10,9 @@ import assert from 'node:assert/strict';
 import { describe, test, type TestContext } from 'node:test';
 import { shimForSuite, shimMissing } from '../fault/shim.ts';
 import { isLong } from '../support/long.ts';
-import { publishedResults, waitUntil, type Started } from './targets/support.ts';
+import { publishedResults, type Started } from './targets/support.ts';
 import { allExitWith, WitnessedJob } from './witnessed-job.ts';
+import { waitUntil } from '../support/wait.ts';
 
 const SLEEPER = 1;
 const NAME = `first/${SLEEPER}`;

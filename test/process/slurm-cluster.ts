@@ -25,7 +25,8 @@ import { createServer } from 'node:net';
 import { hostname, tmpdir, userInfo } from 'node:os';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
-import { missingPrograms, repository, waitUntil } from './targets/support.ts';
+import { missingPrograms, repository } from './targets/support.ts';
+import { waitUntil } from '../support/wait.ts';
 
 /** False, or the reason to skip, as node:test takes it. */
 export const missingSlurm = (): string | false =>

@@ -5,7 +5,8 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { missingSlurm, SlurmCluster } from './slurm-cluster.ts';
-import { publishedResults, waitUntil } from './targets/support.ts';
+import { publishedResults } from './targets/support.ts';
+import { waitUntil } from '../support/wait.ts';
 
 test(
   'CONT and TERM to a running job let its command finish',

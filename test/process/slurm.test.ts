@@ -8,7 +8,8 @@ import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { isReport, type Report } from '../../src/records/index.ts';
 import { missingSlurm, SlurmCluster } from './slurm-cluster.ts';
-import { publishedResults, repository, waitUntil } from './targets/support.ts';
+import { publishedResults, repository } from './targets/support.ts';
+import { waitUntil } from '../support/wait.ts';
 
 const skip = missingSlurm();
 const NODES = 2;

@@ -19,7 +19,8 @@ import {
 import { basename, join } from 'node:path';
 import { test } from 'node:test';
 import { newestVersion, requirementsOf } from '../../src/pack/index.ts';
-import { publishedResults, repository, scratchDirectory } from './targets/support.ts';
+import { publishedResults, repository } from './targets/support.ts';
+import { temporaryDirectory } from '../support/fs.ts';
 
 const TOOL = /^(node|nodejs|npm|make|cc|c\+\+|python.*|clang.*|(.*-)?(gcc|g\+\+)(-[0-9]+)?)$/;
 const SEARCH_PATH = ['/usr/local/bin', '/usr/bin', '/bin'];
@@ -66,7 +67,7 @@ test('symbol versions are compared by their numbers', () => {
 });
 
 test('the standalone archive', { skip: whySkipped() }, async (context) => {
-  const root = scratchDirectory(context);
+  const root = temporaryDirectory(context);
   chmodSync(root, 0o777);
   const packer = join(repository, 'dist/src/pack/standalone.js');
   const said = execFileSync(process.execPath, [packer, root], { encoding: 'utf8' });

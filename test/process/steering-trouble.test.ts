@@ -1,14 +1,15 @@
 /** Steering with dying or stopped masters, a cluster key, other hosts, other inputs, and from `top`. */
 import assert from 'node:assert/strict';
-import { existsSync, mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { existsSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { test } from 'node:test';
 import { golden } from '../support/golden.ts';
 import { hasTmux, openTerminal } from '../support/tmux.ts';
-import { askUntil, isRunning, waitUntil } from './cli-helpers.ts';
+import { askUntil, waitUntil } from './cli-helpers.ts';
 import { steeredJob } from './steering-helpers.ts';
+import { temporaryDirectory } from '../support/fs.ts';
+import { isRunning, CLI } from '../support/processes.ts';
 
-const MAIN = resolve(import.meta.dirname, '../../src/cli/main.js');
 const DYING = {
   environment: {
     NODE_OPTIONS: `--import=${new URL('../support/die-before-reply.js', import.meta.url).href}`,
@@ -147,8 +148,7 @@ test('added files on a disk of this host are copied for the masters', async (t) 
   const job = steeredJob(t, 1);
   if (!existsSync('/dev/shm') || statSync('/dev/shm').dev === statSync(job.path).dev)
     return t.skip('/dev/shm is no file system of its own here');
-  const local = mkdtempSync('/dev/shm/flockstep-add-');
-  t.after(() => rmSync(local, { recursive: true, force: true }));
+  const local = temporaryDirectory(t, '/dev/shm');
   writeFileSync(join(local, 'x'), 'x');
   const master = job.work('master --join --create --input in');
   await job.untilBegun(1);
@@ -171,7 +171,7 @@ test(
     await job.untilBegun(1);
     const { name = '', pid = 0 } = job.began()[0] ?? {};
     const terminal = openTerminal(t, { columns: 80, rows: 24, cwd: job.path });
-    terminal.keys(`${process.execPath} ${MAIN} top`, 'Enter');
+    terminal.keys(`${process.execPath} ${CLI} top`, 'Enter');
     await terminal.until(new RegExp(name));
     terminal.keys('p');
     await terminal.until(/: paused/);

@@ -5,8 +5,9 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { golden } from '../support/golden.ts';
 import { isLong } from '../support/long.ts';
-import { askUntil, isRunning, waitUntil } from './cli-helpers.ts';
+import { askUntil, waitUntil } from './cli-helpers.ts';
 import { steeredJob } from './steering-helpers.ts';
+import { isRunning } from '../support/processes.ts';
 
 for (const masters of isLong ? [1, 2] : [2])
   test(`every command on a live job of ${masters} masters`, async (t) => {

@@ -12,7 +12,8 @@ import { COMMANDS } from '../../src/cli/index.ts';
 import type { Status } from '../../src/records/index.ts';
 import { golden, maskRun } from '../support/golden.ts';
 import { isLong } from '../support/long.ts';
-import { cliArgv, missingPrograms, repository, scratchDirectory } from './targets/support.ts';
+import { cliArgv, missingPrograms, repository } from './targets/support.ts';
+import { temporaryDirectory } from '../support/fs.ts';
 
 const PROGRAMS = {
   flockstep: `exec ${cliArgv([])
@@ -36,7 +37,7 @@ interface Place {
 }
 
 const setUp = (context: TestContext): Place => {
-  const root = scratchDirectory(context);
+  const root = temporaryDirectory(context);
   for (const folder of ['bin', 'in']) mkdirSync(join(root, folder));
   for (const [name, text] of Object.entries(PROGRAMS))
     writeFileSync(join(root, 'bin', name), `#!/bin/sh\n${text}\n`, { mode: 0o755 });

@@ -5,18 +5,18 @@
 import assert from 'node:assert/strict';
 import { spawn, spawnSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { amount } from '../support/long.ts';
 import { flockstep, makeGround, waitUntil } from './cli-helpers.ts';
+import { CLI } from '../support/processes.ts';
 
 const ITEMS = amount('FLOCKSTEP_TOP_ITEMS', 1_000, 100_000);
 const MASTERS = amount('FLOCKSTEP_TOP_MASTERS', 3, 16);
 const WATCHED_SECONDS = 20;
 const REQUESTS_A_SECOND = 5;
 
-const main = resolve(import.meta.dirname, '../../src/cli/main.js');
 const TRACE = ['-f', '-y', '-qq', '-e', 'trace=%file,read,pread64,getdents64'];
 const isTraceable = spawnSync('strace', [...TRACE, '-o', '/dev/null', 'true']).status === 0;
 
@@ -38,7 +38,7 @@ const trace = async (
   words: readonly string[],
 ): Promise<{ atOnce: ReturnType<typeof callsIn>; later: ReturnType<typeof callsIn> }> => {
   const log = join(path, 'trace');
-  const child = spawn('strace', [...TRACE, '-o', log, process.execPath, main, ...words], {
+  const child = spawn('strace', [...TRACE, '-o', log, process.execPath, CLI, ...words], {
     stdio: ['pipe', 'pipe', 'inherit'],
   });
   t.after(() => child.kill('SIGKILL'));

@@ -1,20 +1,12 @@
 /** `flockstep top` in real terminals: what it says at each size, its keys, and the terminal afterwards. */
 import assert from 'node:assert/strict';
 import { rmSync, writeFileSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { hasTmux, openTerminal, type Terminal } from '../support/tmux.ts';
-import {
-  childrenOf,
-  flockstep,
-  isRunning,
-  makeGround,
-  masterOf,
-  waitUntil,
-  type Ground,
-} from './cli-helpers.ts';
+import { flockstep, makeGround, masterOf, waitUntil, type Ground } from './cli-helpers.ts';
+import { childrenOf, isRunning, CLI } from '../support/processes.ts';
 
-const main = resolve(import.meta.dirname, '../../src/cli/main.js');
 const skip = !hasTmux && 'there is no tmux here';
 
 const SIZES = [
@@ -44,7 +36,7 @@ const run = (t: TestContext, { path, input, output }: Ground, id: string) =>
   ]);
 
 const top = (terminal: Terminal, words = 'out'): void =>
-  terminal.keys(`${process.execPath} ${main} top ${words}`, 'Enter');
+  terminal.keys(`${process.execPath} ${CLI} top ${words}`, 'Enter');
 
 /** As a shell needs it: echo, a cursor, the screen from before. */
 const isGivenBack = async (terminal: Terminal): Promise<void> => {

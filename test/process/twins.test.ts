@@ -7,14 +7,9 @@ import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, readFileSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import {
-  cliArgv,
-  missingPrograms,
-  publishedResults,
-  reportOf,
-  scratchDirectory,
-  start,
-} from './targets/support.ts';
+import { cliArgv, missingPrograms, publishedResults, start } from './targets/support.ts';
+import { temporaryDirectory } from '../support/fs.ts';
+import { reportIn } from './cli-helpers.ts';
 
 const UNSHARE = ['unshare', '--pid', '--fork', '--kill-child', '--uts', '--mount-proc'];
 const ITEMS = 20;
@@ -31,7 +26,7 @@ test(
   'row 30: two masters with one pid and one host name are two members and one client',
   { skip: reasonToSkip() },
   async (context) => {
-    const scratch = scratchDirectory(context);
+    const scratch = temporaryDirectory(context);
     const [input, output] = [join(scratch, 'in'), join(scratch, 'out')];
     mkdirSync(input);
     for (let item = 0; item < ITEMS; item += 1) writeFileSync(join(input, `${item}`), `${item}\n`);
@@ -73,7 +68,7 @@ test(
 
     const [root] = ends;
     assert.ok(root !== undefined);
-    const report = reportOf(root);
+    const report = reportIn(root);
     assert.deepEqual(
       [report.masters, report.clients, report.verified, report.published, report.failed],
       [2, 1, false, ITEMS, 0],

@@ -1,22 +1,15 @@
 /** Lines, tables and combinations instead of files, as people type them; and what `--dry-run` says. */
 import assert from 'node:assert/strict';
-import { existsSync, mkdirSync, readFileSync, readdirSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
-import { openResult } from '../../src/records/index.ts';
 import { golden } from '../support/golden.ts';
-import { visibleResults } from './bad-input-helpers.ts';
 import { flockstep, makeGround, reportIn, type Ended } from './cli-helpers.ts';
+import { recordsIn } from './job-files.ts';
 
 const printedIn = (output: string): string[] =>
-  visibleResults(output)
-    .map((item) => {
-      const opened = openResult(
-        readFileSync(join(output, 'results', item.slice(0, 2), `${item}.json`)),
-      );
-      assert.ok(opened.ok);
-      return opened.value.stdout.text ?? '';
-    })
+  recordsIn(output, 'results')
+    .map(({ stdout }) => stdout.text ?? '')
     .toSorted();
 
 const place = (t: TestContext) => {

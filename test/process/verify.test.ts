@@ -20,6 +20,7 @@ import { sealRecord, isVerification } from '../../src/records/index.ts';
 import { auditDirectory } from '../../src/job/index.ts';
 import { golden } from '../support/golden.ts';
 import { flockstep } from './cli-helpers.ts';
+import { temporaryDirectory } from '../support/fs.ts';
 
 /** A finished job of two views, made once; each test tampers with a copy of its own. */
 interface Job {
@@ -214,8 +215,7 @@ describe('verify', () => {
   after(() => rmSync(origin, { recursive: true, force: true }));
 
   const copyFor = (test: TestContext): Job => {
-    const root = mkdtempSync(join(tmpdir(), 'flockstep-verify-'));
-    test.after(() => rmSync(root, { recursive: true, force: true }));
+    const root = temporaryDirectory(test);
     cpSync(join(origin, 'out'), join(root, 'out'), { recursive: true });
     return jobAt(root);
   };

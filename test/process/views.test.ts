@@ -5,8 +5,9 @@ import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isLong } from '../support/long.ts';
-import { publishedResults, reportOf, type Started } from './targets/support.ts';
+import { publishedResults, type Started } from './targets/support.ts';
 import { allExitWith, TTL_S, WitnessedJob } from './witnessed-job.ts';
+import { reportIn } from './cli-helpers.ts';
 
 /** What detection, shutdown and a loaded machine may add to the TTL. */
 const SLACK_MS = 20_000;
@@ -37,7 +38,7 @@ for (const victim of [0, 2])
     await job.untilFile(/evidence\/2\.0\.json$/);
     const takenMs = Math.round(performance.now() - killedAtMs);
     const [root] = await allExitWith(0, survivors);
-    const { masters, items, failed } = reportOf(root!);
+    const { masters, items, failed } = reportIn(root!);
     assert.deepEqual([masters, items, failed], [2, job.items, 0]);
     assertTakenOver(job);
     context.diagnostic(
@@ -64,7 +65,7 @@ for (const victim of isLong ? [1, 0] : [1])
       0,
       job.startRun(3, { run: victim === 0 ? 'second' : 'first' }),
     );
-    const { masters, items, failed } = reportOf(root!);
+    const { masters, items, failed } = reportIn(root!);
     assert.deepEqual([masters, items, failed], [3, job.items, 0]);
     assertTakenOver(job);
     const after = new Set(publishedResults(job.output).map(({ bytes }) => bytes));
@@ -79,7 +80,7 @@ test('a master that sleeps for less than the TTL goes on', async (context) => {
   await sleep(TTL_S * 400);
   process.kill(masters[1]!.pid, 'SIGCONT');
   const [root] = await allExitWith(0, masters);
-  assert.equal(reportOf(root!).view, 1, 'the view did not change');
+  assert.equal(reportIn(root!).view, 1, 'the view did not change');
   assert.equal(job.starts().length, job.items, 'nothing ran twice');
   job.assertComplete();
 });
@@ -95,7 +96,7 @@ test('a root that sleeps for longer than the TTL joins again; the new root repor
   assert.equal(dropped.status, 0, dropped.stderr);
   assert.equal(dropped.stdout, '', 'only root prints the report');
   const [root] = await allExitWith(0, [peer]);
-  const { view, items, published, failed } = reportOf(root!);
+  const { view, items, published, failed } = reportIn(root!);
   assert.deepEqual([view, items, published, failed], [3, job.items, job.items, 0]);
   job.assertComplete();
 });
@@ -109,12 +110,12 @@ test('masters join and leave in the middle, root too', async (context) => {
   await Promise.all([job.untilBusy('b'), job.untilBusy('c')]);
   process.kill(first.pid, 'SIGTERM');
   const [left] = await allExitWith(75, [first]);
-  assert.equal(reportOf(left!).error?.code, 'E_INTERRUPTED');
+  assert.equal(reportIn(left!).error?.code, 'E_INTERRUPTED');
   const logged = job.lines().length;
   const ends = await allExitWith(0, [second, third]);
   const later = job.lines().slice(logged);
   assert.ok(!later.some(({ master }) => master === 'a'));
-  assert.ok(ends.some((end) => reportOf(end).masters === 2));
+  assert.ok(ends.some((end) => reportIn(end).masters === 2));
   assert.equal(job.starts().length, job.items, 'nothing ran twice');
   job.assertComplete();
 });
@@ -124,7 +125,7 @@ test('four masters join an empty directory at once', async (context) => {
   const masters = ['a', 'b', 'c', 'd'].map((name) => job.startMaster(name, ['--join']));
   const ends = await allExitWith(0, masters);
   job.assertComplete();
-  assert.equal(new Set(ends.map((end) => reportOf(end).epoch)).size, 1, 'one job');
+  assert.equal(new Set(ends.map((end) => reportIn(end).epoch)).size, 1, 'one job');
 });
 
 const killedJob = async (context: TestContext): Promise<WitnessedJob> => {

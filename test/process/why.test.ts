@@ -4,6 +4,7 @@ import { spawnSync } from 'node:child_process';
 import { chmodSync, existsSync, lstatSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { lockedBy } from '../../src/fs/index.ts';
 import type { Why } from '../../src/records/index.ts';
 import { shimForSuite, shimMissing } from '../fault/shim.ts';
@@ -19,10 +20,10 @@ import {
   whyOf,
   whyOnce,
 } from '../support/why-jobs.ts';
-import { allEnded, mountSmall } from './bad-input-helpers.ts';
+import { allEnded } from './bad-input-helpers.ts';
 import { flockstep, makeGround, otherHostsMissing, waitUntil } from './cli-helpers.ts';
-
-const sleep = (ms: number): Promise<void> => new Promise((wake) => setTimeout(wake, ms));
+import { CLI } from '../support/processes.ts';
+import { mountSmall } from '../support/mounts.ts';
 
 /** The others must not drop a master before `why` has seen it, however slow the machine is. */
 const NEVER_DROPPED = ['--member-ttl', '600', '--fail-fast'];
@@ -149,9 +150,8 @@ const stateOf = (root: string): string[] =>
 
 staged('a colleague who may only read; nothing is written', async (t) => {
   const COLLEAGUE = 54_321;
-  const main = join(import.meta.dirname, '../../src/cli/main.js');
   const as = (words: string[]) =>
-    spawnSync(process.execPath, [main, ...words], {
+    spawnSync(process.execPath, [CLI, ...words], {
       uid: COLLEAGUE,
       gid: COLLEAGUE,
       encoding: 'utf8',

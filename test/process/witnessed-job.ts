@@ -6,14 +6,10 @@ import assert from 'node:assert/strict';
 import { existsSync, mkdirSync, readFileSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
-import {
-  cliArgv,
-  publishedResults,
-  scratchDirectory,
-  start,
-  waitUntil,
-} from './targets/support.ts';
+import { cliArgv, publishedResults, start } from './targets/support.ts';
 import type { Ended, Started } from './targets/support.ts';
+import { temporaryDirectory } from '../support/fs.ts';
+import { waitUntil } from '../support/wait.ts';
 
 export const TTL_S = 4;
 
@@ -41,7 +37,7 @@ export class WitnessedJob {
   readonly #commandS: number;
 
   constructor(context: TestContext, items: number, commandS = 0.2) {
-    const scratch = scratchDirectory(context);
+    const scratch = temporaryDirectory(context);
     this.items = items;
     this.directory = join(scratch, 'dir');
     this.input = join(scratch, 'in');

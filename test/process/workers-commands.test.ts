@@ -1,14 +1,15 @@
 /** What one command may do and what is recorded of it. */
 import assert from 'node:assert/strict';
-import { createHash } from 'node:crypto';
 import { closeSync, existsSync, openSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
 import { flockSync } from 'fs-ext';
 import { STDOUT_KEPT_BYTES } from '../../src/records/index.ts';
-import { itemId, killAllWith, processesWith, shell, startPool, until } from './workers-helpers.ts';
+import { itemId, killAllWith, shell, startPool } from './workers-helpers.ts';
+import { sha256 } from '../support/fs.ts';
+import { waitUntil } from '../support/wait.ts';
+import { processesWith } from '../support/processes.ts';
 
-const sha256 = (bytes: Uint8Array): string => createHash('sha256').update(bytes).digest('hex');
 const out = (result: { stdoutBase64: string }): Buffer =>
   Buffer.from(result.stdoutBase64, 'base64');
 
@@ -107,7 +108,7 @@ test('what a command leaves behind in its group dies with it', async (t) => {
   t.after(() => killAllWith(mark));
   const result = await bench.run(shell(`(trap "" TERM HUP; MARK=${mark} exec sleep 600) & exit 0`));
   assert.equal(result.exitStatus, 0);
-  await until(() => processesWith(mark).length === 0, 'the background process is gone');
+  await waitUntil(() => processesWith(mark).length === 0, 'the background process is gone');
 });
 
 test('a process that left its group cannot write into the next output', async (t) => {
@@ -133,7 +134,7 @@ test('timeout: TERM, and KILL for a grandchild that ignores it', async (t) => {
   const result = await bench.run(shell(script), { timeoutMs: 300 });
   assert.equal(result.timedOut, true);
   assert.equal(result.signal, 'SIGTERM');
-  await until(() => processesWith(mark).length === 0, 'the whole group is gone');
+  await waitUntil(() => processesWith(mark).length === 0, 'the whole group is gone');
   assert.equal((await bench.run(['true'])).exitStatus, 0, 'the worker goes on');
 });
 
@@ -152,7 +153,7 @@ test('killAll ends running commands, and their results still come', async (t) =>
   const polite = bench.run(['sleep', '600']);
   const trapped = join(bench.directory, 'trapped');
   const stubborn = bench.run(shell(`trap "" TERM; : > ${trapped}; while :; do sleep 0.05; done`));
-  await until(() => existsSync(trapped), 'the commands run');
+  await waitUntil(() => existsSync(trapped), 'the commands run');
   bench.pool.killAll();
   assert.equal((await polite).signal, 'SIGTERM');
   assert.equal((await stubborn).signal, 'SIGKILL');
@@ -184,7 +185,7 @@ test('two hundred quick commands: READY, RESULT, READY for each worker', async (
   const timer = setInterval(give, 1);
   t.after(() => clearInterval(timer));
   const ended = () => bench.results.filter((result) => result.released !== true);
-  await until(() => ended().length === 200 && bench.idle.size >= 3, 'all results');
+  await waitUntil(() => ended().length === 200 && bench.idle.size >= 3, 'all results');
   assert.equal(new Set(ended().map(({ item }) => item)).size, 200);
   for (const result of ended()) {
     assert.equal(out(result).toString(), `${result.token - 1000}\n`);
@@ -196,6 +197,6 @@ test('two hundred quick commands: READY, RESULT, READY for each worker', async (
   }
   // The host writes its log behind the results.
   const lines = (): number => readFileSync(bench.logPath, 'utf8').trimEnd().split('\n').length;
-  await until(() => lines() >= 600, 'start, output and end of each in the log');
+  await waitUntil(() => lines() >= 600, 'start, output and end of each in the log');
   assert.equal(lines(), 600);
 });

@@ -7,14 +7,9 @@ import test from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { CommandResult } from '../../src/ports/index.ts';
 import { processState } from '../../src/workers/index.ts';
-import {
-  killAllWith,
-  processesWith,
-  shell,
-  startPool,
-  until,
-  type Bench,
-} from './workers-helpers.ts';
+import { killAllWith, shell, startPool, type Bench } from './workers-helpers.ts';
+import { waitUntil } from '../support/wait.ts';
+import { processesWith } from '../support/processes.ts';
 
 const out = ({ stdoutBase64 }: CommandResult): string =>
   Buffer.from(stdoutBase64, 'base64').toString();
@@ -30,7 +25,7 @@ interface Started {
 const begin = async (bench: Bench, first: string, rest: string): Promise<Started> => {
   const file = join(bench.directory, `pids-${bench.results.length}`);
   const result = bench.run(bash(`${first}\necho $$ $PPID >${file}\n${rest}`));
-  await until(() => existsSync(file) && readFileSync(file, 'utf8').endsWith('\n'), 'the start');
+  await waitUntil(() => existsSync(file) && readFileSync(file, 'utf8').endsWith('\n'), 'the start');
   const [pid = NaN, parent = NaN] = readFileSync(file, 'utf8').split(' ').map(Number);
   return { pid, parent, result };
 };
@@ -59,7 +54,7 @@ for (const starter of ['threads', 'python'] as const) {
     process.kill(parent, 'SIGSTOP');
     try {
       writeFileSync(go, '');
-      await until(() => hasEnded(pid), 'the end of the command');
+      await waitUntil(() => hasEnded(pid), 'the end of the command');
       bench.pool.killAll();
       await sleep(100);
     } finally {
@@ -97,7 +92,7 @@ for (const starter of ['threads', 'python'] as const) {
     t.after(() => killAllWith(mark));
     const environment = { MARK: mark };
     const runs = [1, 2, 3, 4, 5, 6].map(() => bench.run(['sleep', '600'], { environment }));
-    await until(() => processesWith(mark).length === runs.length, 'the commands');
+    await waitUntil(() => processesWith(mark).length === runs.length, 'the commands');
     for (const pid of processesWith(mark)) process.kill(pid, 36);
     for (const { signal } of await Promise.all(runs)) assert.equal(signal, 'SIG36');
   });
@@ -134,7 +129,7 @@ for (const starter of ['threads', 'python'] as const) {
   test(`${starter}: a stop during the wait for leftovers marks the command`, async (t) => {
     const bench = await startPool(t, { starter, leftoverWaitMs: 600_000 });
     const { pid, result } = await begin(bench, 'exec > >(sleep 600; cat)', 'echo answer');
-    await until(() => hasEnded(pid), 'the end of the leader');
+    await waitUntil(() => hasEnded(pid), 'the end of the leader');
     bench.pool.killAll();
     const ended = await result;
     assert.deepEqual([ended.exitStatus, ended.isStopped, out(ended)], [0, true, '']);

@@ -1,54 +1,18 @@
 /** Pools with real commands for the tests of src/workers. */
-import { mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readdirSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import type { Assignment, CommandResult } from '../../src/ports/index.ts';
 import { HostedWorkerPool, type PoolOptions } from '../../src/workers/index.ts';
+import { temporaryDirectory } from '../support/fs.ts';
+import { waitUntil } from '../support/wait.ts';
+import { processesWith, signalEach } from '../support/processes.ts';
 
 export const itemId = (n: number): string => n.toString(16).padStart(64, '0');
 export const SEED = 'a'.repeat(64);
 
-export const temporaryDirectory = (t: TestContext): string => {
-  const directory = mkdtempSync(join(tmpdir(), 'flockstep-test-'));
-  t.after(() => rmSync(directory, { recursive: true, force: true }));
-  return directory;
-};
-
-/** Waits for a condition; the bound is generous, because it only matters when a test fails. */
-export const until = async (condition: () => boolean, what: string, ms = 20_000): Promise<void> => {
-  const end = Date.now() + ms;
-  while (!condition()) {
-    if (Date.now() > end) throw new Error(`not within ${ms} ms: ${what}`);
-    await new Promise((resolve) => setTimeout(resolve, 5));
-  }
-};
-
-/** Pids of live (not zombie) processes whose environment or arguments contain `text`. */
-export const processesWith = (text: string): number[] =>
-  readdirSync('/proc').flatMap((entry) => {
-    if (!/^[0-9]+$/.test(entry) || Number(entry) === process.pid) return [];
-    try {
-      const state = /\) (\w)/.exec(readFileSync(`/proc/${entry}/stat`, 'utf8'))?.[1];
-      const known =
-        readFileSync(`/proc/${entry}/cmdline`, 'latin1').includes(text) ||
-        readFileSync(`/proc/${entry}/environ`, 'latin1').includes(text);
-      return known && state !== 'Z' ? [Number(entry)] : [];
-    } catch {
-      return [];
-    }
-  });
-
 /** For after a test: what it should have seen end, also when it failed. */
-export const killAllWith = (text: string): void => {
-  for (const pid of processesWith(text)) {
-    try {
-      process.kill(pid, 'SIGKILL');
-    } catch {
-      // It ended by itself.
-    }
-  }
-};
+export const killAllWith = (text: string): void => signalEach(processesWith(text), 'SIGKILL');
 
 export interface Bench {
   readonly pool: HostedWorkerPool;
@@ -80,7 +44,7 @@ const awaitPython = async (bench: Bench): Promise<void> => {
     Number(atob((await bench.run(shell('echo $PPID'))).stdoutBase64));
   for (const end = Date.now() + 20_000; (await parent()) === bench.pool.hostPid;)
     if (Date.now() > end) throw new Error('the Python starter did not become ready');
-  await until(() => bench.idle.size === bench.pool.size, 'idle workers');
+  await waitUntil(() => bench.idle.size === bench.pool.size, 'idle workers');
   bench.results.length = 0;
 };
 
@@ -109,7 +73,7 @@ export const startPool = async (
     idle: new Set(),
     onResult: () => {},
     async run(argv, overrides = {}) {
-      await until(() => bench.idle.size > 0, 'an idle worker');
+      await waitUntil(() => bench.idle.size > 0, 'an idle worker');
       const worker = [...bench.idle][0] as number;
       bench.idle.delete(worker);
       const token = ++tokens;
@@ -117,7 +81,7 @@ export const startPool = async (
       pool.assign(worker, { ...assignment, ...overrides });
       const wanted = overrides.token ?? token;
       const found = () => bench.results.find((result) => result.token === wanted);
-      await until(() => found() !== undefined, `result of ${argv.join(' ')}`);
+      await waitUntil(() => found() !== undefined, `result of ${argv.join(' ')}`);
       return found() as CommandResult;
     },
   };

@@ -7,16 +7,10 @@ import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { HostedWorkerPool } from '../../src/workers/index.ts';
-import {
-  itemId,
-  killAllWith,
-  processesWith,
-  SEED,
-  shell,
-  startPool,
-  temporaryDirectory,
-  until,
-} from './workers-helpers.ts';
+import { itemId, killAllWith, SEED, shell, startPool } from './workers-helpers.ts';
+import { temporaryDirectory } from '../support/fs.ts';
+import { waitUntil } from '../support/wait.ts';
+import { processesWith } from '../support/processes.ts';
 
 const MASTER = fileURLToPath(new URL('./workers-master.js', import.meta.url));
 
@@ -44,7 +38,7 @@ const startMaster = async (t: TestContext, script: string): Promise<[ChildProces
   t.after(() => master.kill('SIGKILL'));
   let text = '';
   master.stdout?.on('data', (chunk: Buffer) => (text += chunk.toString()));
-  await until(() => /host \d+/.test(text), 'the master reports its host');
+  await waitUntil(() => /host \d+/.test(text), 'the master reports its host');
   return [master, Number(/host (\d+)/.exec(text)?.[1])];
 };
 
@@ -54,10 +48,10 @@ test('a master killed by KILL takes its worker host and every command group with
   const noted = join(temporaryDirectory(t), 'noted');
   const [master, host] = await startMaster(t, stubborn(mark, `: > ${noted}`));
   // Two shells and their two stubborn children, besides the naps.
-  await until(() => processesWith(mark).length >= 4, 'the commands run');
+  await waitUntil(() => processesWith(mark).length >= 4, 'the commands run');
   master.kill('SIGKILL');
-  await until(() => processesWith(mark).length === 0, 'no process of a command is left');
-  await until(() => !isAlive(host), 'the host is gone');
+  await waitUntil(() => processesWith(mark).length === 0, 'no process of a command is left');
+  await waitUntil(() => !isAlive(host), 'the host is gone');
   assert.ok(existsSync(noted), 'the commands got their TERM first');
 });
 
@@ -81,10 +75,10 @@ test('a worker host killed by KILL: the pool dies once, and every command group 
       environment: { FLOCKSTEP_ITEM: mark },
       timeoutMs: 0,
     });
-  await until(() => processesWith(mark).length >= 6, 'the commands run');
+  await waitUntil(() => processesWith(mark).length >= 6, 'the commands run');
   process.kill(bench.pool.hostPid as number, 'SIGKILL');
-  await until(() => bench.deaths.length > 0, 'the death is told');
-  await until(() => processesWith(mark).length === 0, 'no process of a command is left');
+  await waitUntil(() => bench.deaths.length > 0, 'the death is told');
+  await waitUntil(() => processesWith(mark).length === 0, 'no process of a command is left');
   assert.equal(bench.deaths.length, 1);
   assert.match(bench.deaths[0] ?? '', /worker host ended \(SIGKILL\)/);
   const outcome = await bench.pool.shutdown({ seed: SEED, graceMs: 1000 });
@@ -108,9 +102,9 @@ test('a descriptor of the launcher reaches no command, whatever its number', asy
   t.after(() => master.kill('SIGKILL'));
   let text = '';
   master.stdout.on('data', (chunk: Buffer) => (text += chunk.toString()));
-  await until(() => /host \d+/.test(text), 'the master runs');
+  await waitUntil(() => /host \d+/.test(text), 'the master runs');
   const holders = (): string => (existsSync(listing) ? readFileSync(listing, 'utf8') : '');
-  await until(() => holders().split('total').length === 3, 'both commands run');
+  await waitUntil(() => holders().split('total').length === 3, 'both commands run');
   assert.ok(readlinkSync(`/proc/${master.pid}/fd/59`).endsWith('/lock'), 'the master has it');
   assert.ok(!holders().includes(lock), holders());
 });
@@ -119,7 +113,7 @@ test('shutdown: every worker acknowledges exactly its own STOP, and the host is 
   const bench = await startPool(t, { size: 3 });
   const host = bench.pool.hostPid as number;
   assert.equal((await bench.run(['true'])).exitStatus, 0);
-  await until(() => bench.idle.size === 3, 'all are idle');
+  await waitUntil(() => bench.idle.size === 3, 'all are idle');
   const outcome = await bench.pool.shutdown({ seed: SEED, graceMs: 10_000 });
   assert.equal(outcome.clean, true);
   assert.deepEqual(outcome.acknowledged, [1, 2, 3]);
@@ -135,7 +129,7 @@ test('shutdown: a late result is delivered before its worker is stopped', async 
   const order: string[] = [];
   bench.onResult = () => order.push('result');
   const running = bench.run(shell('sleep 0.4; echo late'));
-  await until(() => bench.idle.size === 1, 'the command was given');
+  await waitUntil(() => bench.idle.size === 1, 'the command was given');
   const outcome = await bench.pool.shutdown({ seed: SEED, graceMs: 20_000 });
   order.push('ended');
   assert.equal((await running).exitStatus, 0);
@@ -158,14 +152,14 @@ test('shutdown: a silent worker is pending after the grace, and its command is g
     environment: {},
     timeoutMs: 0,
   });
-  await until(() => existsSync(file), 'the command runs');
+  await waitUntil(() => existsSync(file), 'the command runs');
   const outcome = await bench.pool.shutdown({ seed: SEED, graceMs: 300 });
   assert.equal(outcome.clean, false);
   assert.deepEqual(outcome.pending, [busy]);
   assert.equal(outcome.acknowledged.length, 1);
   assert.ok(outcome.elapsedMs >= 300 && outcome.elapsedMs < 20_000);
   assert.equal(bench.results.length, 0, 'nobody accounts for results after the outcome');
-  await until(() => processesWith(mark).length === 0, 'the command is gone');
+  await waitUntil(() => processesWith(mark).length === 0, 'the command is gone');
   assert.deepEqual(bench.deaths, []);
 });
 
@@ -198,5 +192,5 @@ test('a master that ends by itself leaves no host', async (t) => {
   const [master, host] = await startMaster(t, 'exec sleep 600');
   master.kill('SIGTERM');
   await once(master, 'exit');
-  await until(() => !isAlive(host), 'the host is gone');
+  await waitUntil(() => !isAlive(host), 'the host is gone');
 });

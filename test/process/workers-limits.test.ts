@@ -6,16 +6,11 @@ import { join } from 'node:path';
 import test from 'node:test';
 import { whyTooLong } from '../../src/records/index.ts';
 import { startLimits } from '../../src/workers/index.ts';
-import {
-  childrenOf,
-  flockstep,
-  makeGround,
-  reportIn,
-  waitUntil,
-  type Ground,
-} from './cli-helpers.ts';
+import { flockstep, makeGround, reportIn, type Ground } from './cli-helpers.ts';
 import { visibleResults } from './bad-input-helpers.ts';
-import { itemId, killAllWith, processesWith, shell, startPool, until } from './workers-helpers.ts';
+import { itemId, killAllWith, shell, startPool } from './workers-helpers.ts';
+import { waitUntil } from '../support/wait.ts';
+import { childrenOf, processesWith } from '../support/processes.ts';
 
 const runOn = (ground: Ground, more: readonly string[], command: readonly string[]): string[] => [
   ...['run', '--input', ground.input, '--output', ground.output, '--workers', '1', '--json'],
@@ -112,12 +107,12 @@ test('L1: killAll ends also the commands of a host that does not answer', async 
   const [worker = 0] = bench.idle;
   const lease = { item: itemId(1), token: 1, environment: {}, timeoutMs: 0 };
   bench.pool.assign(worker, { ...lease, argv: shell(`MARK=${mark} exec sleep 600`) });
-  await until(() => processesWith(mark).length > 0, 'the command runs');
+  await waitUntil(() => processesWith(mark).length > 0, 'the command runs');
   process.kill(bench.pool.hostPid as number, 'SIGSTOP');
   bench.pool.killAll();
-  await until(() => bench.deaths.length > 0, 'the host is given up', 30_000);
+  await waitUntil(() => bench.deaths.length > 0, 'the host is given up', 30_000);
   assert.match(bench.deaths[0] ?? '', /worker 1 were not ended within 10\.1 s/);
-  await until(() => processesWith(mark).length === 0, 'the command is gone');
+  await waitUntil(() => processesWith(mark).length === 0, 'the command is gone');
 });
 
 test('L1: two TERMs end a run whose worker host does not answer', async (t) => {

@@ -6,7 +6,9 @@ import { dirname, join } from 'node:path';
 import test from 'node:test';
 import { layout, tailOf, isLogRecord } from '../../src/records/index.ts';
 import { extractLog, type LogEntry, LogWriter } from '../../src/workers/index.ts';
-import { itemId, shell, startPool, temporaryDirectory, until } from './workers-helpers.ts';
+import { itemId, shell, startPool } from './workers-helpers.ts';
+import { temporaryDirectory } from '../support/fs.ts';
+import { waitUntil } from '../support/wait.ts';
 
 const EPOCH = 'e'.repeat(64);
 const logOf = (directory: string, incarnation: string): string =>
@@ -99,7 +101,7 @@ test('output of a running command is in the log before it ends', async (t) => {
   const bench = await startPool(t, { logPath: logOf(directory, 'a'.repeat(32)) });
   const running = bench.run(shell('echo early; exec sleep 600'), { item: itemId(1) });
   const read = (): LogEntry[] => [...extractLog(directory, EPOCH, itemId(1))];
-  await until(() => output(read(), 'stdout').length > 0, 'the first line is logged');
+  await waitUntil(() => output(read(), 'stdout').length > 0, 'the first line is logged');
   assert.equal(read().at(-1)?.kind, 'unfinished');
   bench.pool.killAll();
   assert.equal((await running).signal, 'SIGTERM');
@@ -142,7 +144,7 @@ test('a log that cannot be written is told once and stops no command', async (t)
   writeFileSync(dirname(logPath), 'a file where a directory must be');
   const bench = await startPool(t, { logPath });
   for (let count = 0; count < 3; count++) assert.equal((await bench.run(['true'])).exitStatus, 0);
-  await until(() => bench.notices.length > 0, 'the notice');
+  await waitUntil(() => bench.notices.length > 0, 'the notice');
   assert.equal(bench.notices.length, 1);
   assert.match(bench.notices[0] ?? '', /log-failed: .*(ENOTDIR|EEXIST)/);
 });

@@ -7,14 +7,10 @@ import test, { type TestContext } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { HostedWorkerPool } from '../../src/workers/index.ts';
 import { golden } from '../support/golden.ts';
-import {
-  itemId,
-  killAllWith,
-  processesWith,
-  SEED,
-  temporaryDirectory,
-  until,
-} from './workers-helpers.ts';
+import { itemId, killAllWith, SEED } from './workers-helpers.ts';
+import { temporaryDirectory } from '../support/fs.ts';
+import { waitUntil } from '../support/wait.ts';
+import { processesWith } from '../support/processes.ts';
 
 const BROKEN_HOST = fileURLToPath(new URL('./workers-broken-host.js', import.meta.url));
 const HOST = fileURLToPath(new URL('../../src/workers/host.js', import.meta.url));
@@ -79,12 +75,12 @@ test('a host that goes away in the middle of a shutdown ends it at once, not cle
   const { pool, deaths, give, logPath } = await brokenPool(t, 'gone', 2);
   t.after(() => killAllWith(`MARK=${logPath}`));
   give();
-  await until(() => unreported(logPath).length > 0, 'a process that nobody was told of');
+  await waitUntil(() => unreported(logPath).length > 0, 'a process that nobody was told of');
   const outcome = await pool.shutdown({ seed: SEED, graceMs: 600_000 });
   assert.equal(outcome.clean, false);
   assert.deepEqual(outcome.pending, [1, 2]);
   assert.ok(outcome.communicationErrors >= 1);
-  await until(() => unreported(logPath).length === 0, 'that process is gone');
+  await waitUntil(() => unreported(logPath).length === 0, 'that process is gone');
   assert.deepEqual(deaths, []);
 });
 
@@ -92,7 +88,7 @@ for (const behaviour of ['malformed-result', 'garbage', 'unknown-worker'])
   test(`a host that sends ${behaviour} is not believed any more`, async (t) => {
     const { pool, deaths, notices, give } = await brokenPool(t, behaviour, 1);
     give();
-    await until(() => deaths.length > 0, 'the death');
+    await waitUntil(() => deaths.length > 0, 'the death');
     assert.equal(deaths.length, 1);
     assert.match(deaths[0] ?? '', /malformed message|unknown worker/);
     if (behaviour !== 'unknown-worker') {
@@ -141,20 +137,20 @@ test('the host quarantines what a broken master sends, and goes on', async (t) =
     for (const message of messages)
       pipe.write(`${typeof message === 'string' ? message : JSON.stringify(message)}\n`);
   };
-  await until(() => text.includes('ready'), 'the host is up');
+  await waitUntil(() => text.includes('ready'), 'the host is up');
   send('garbage', { ...assign, argv: [] }, { ...assign, worker: 2 }, { ...stop, token: 'x' });
-  await until(() => notices().length === 4, 'four notices');
+  await waitUntil(() => notices().length === 4, 'four notices');
   golden(t, results()[0]?.startError);
   golden(t, results()[1]?.startError);
   send(assign, assign, stop);
-  await until(() => notices().length === 6, 'a busy worker takes neither work nor STOP');
+  await waitUntil(() => notices().length === 6, 'a busy worker takes neither work nor STOP');
   assert.ok(!text.includes('stop-ack'));
   assert.equal(results().length, 2, 'the lease that runs is answered by its own result');
   send({ schema: 'flockstep-worker-kill-v1', graceMs: 1000 });
-  await until(() => results().length === 3, 'the result');
+  await waitUntil(() => results().length === 3, 'the result');
   send(stop, stop);
-  await until(() => notices().length === 7, 'a stopped worker is not stopped again');
+  await waitUntil(() => notices().length === 7, 'a stopped worker is not stopped again');
   assert.equal(lines().filter(({ schema }) => schema.includes('stop-ack')).length, 1);
   pipe.end();
-  await until(() => host.exitCode === 0, 'the host ends with its master');
+  await waitUntil(() => host.exitCode === 0, 'the host ends with its master');
 });

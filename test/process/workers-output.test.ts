@@ -15,17 +15,12 @@ import { createInterface } from 'node:readline';
 import test from 'node:test';
 import { STDOUT_KEPT_BYTES, cutMarker } from '../../src/records/index.ts';
 import type { OutputSpool } from '../../src/ports/index.ts';
-import { mountSmall } from './bad-input-helpers.ts';
-import { flockstep, makeGround, waitUntil } from './cli-helpers.ts';
-import { recordsIn, sha256 } from './job-files.ts';
-import {
-  itemId,
-  shell,
-  startPool,
-  temporaryDirectory,
-  until,
-  type Bench,
-} from './workers-helpers.ts';
+import { flockstep, makeGround } from './cli-helpers.ts';
+import { recordsIn } from './job-files.ts';
+import { itemId, shell, startPool, type Bench } from './workers-helpers.ts';
+import { temporaryDirectory, sha256 } from '../support/fs.ts';
+import { waitUntil } from '../support/wait.ts';
+import { mountSmall } from '../support/mounts.ts';
 
 const UNBOUNDED = 2 ** 40;
 
@@ -112,7 +107,7 @@ test('I9: a slow file system stops only the command that writes to it, with boun
   assert.ok(peakKib(bench) < PEAK_KIB_MAX, `${peakKib(bench)} KiB`);
   let read = 0;
   for await (const chunk of createReadStream(slow)) read += (chunk as Buffer).length;
-  await until(() => bench.results.length === 21, 'its result', LONG_MS);
+  await waitUntil(() => bench.results.length === 21, 'its result', LONG_MS);
   assert.deepEqual([bench.results[20]?.spooled?.stdout, read], [bytes, bytes]);
 });
 
@@ -131,7 +126,7 @@ test('I9: a slow log holds its commands back, with bounded memory, and loses not
     logged += record.text?.length ?? 0;
     if (record.kind === 'end') break;
   }
-  await until(() => bench.results.length === 1, 'its result', LONG_MS);
+  await waitUntil(() => bench.results.length === 1, 'its result', LONG_MS);
   assert.deepEqual([bench.results[0]?.stdout.bytes, logged], [bytes, bytes]);
 });
 
@@ -144,7 +139,7 @@ test('I9: a file that cannot be written cuts the output, is told, and fails no c
   });
   assert.deepEqual([absent.exitStatus, absent.spooled?.stdout], [0, null]);
   assert.deepEqual([absent.stdout.bytes, absent.stdout.truncated], [6_888_896, true]);
-  await until(() => bench.notices.length > 0, 'the notice');
+  await waitUntil(() => bench.notices.length > 0, 'the notice');
   assert.match(
     bench.notices[0] ?? '',
     /output-cut: stdout of item 0+1 is not kept whole: .*ENOTDIR/,

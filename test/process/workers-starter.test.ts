@@ -1,42 +1,21 @@
 /** Commands are the same whoever starts them, and none is lost when the starter is. */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { readFileSync, readdirSync, symlinkSync, writeFileSync } from 'node:fs';
+import { readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 import type { CommandResult } from '../../src/ports/index.ts';
-import {
-  SEED,
-  killAllWith,
-  processesWith,
-  shell,
-  startPool,
-  temporaryDirectory,
-  until,
-  type Bench,
-} from './workers-helpers.ts';
+import { SEED, killAllWith, shell, startPool, type Bench } from './workers-helpers.ts';
+import { temporaryDirectory } from '../support/fs.ts';
+import { waitUntil } from '../support/wait.ts';
+import { processesWith, parentOf } from '../support/processes.ts';
 
 const out = ({ stdoutBase64 }: CommandResult): string =>
   Buffer.from(stdoutBase64, 'base64').toString('latin1');
 
-const parentOf = (pid: number): number => {
-  const text = readFileSync(`/proc/${pid}/stat`, 'latin1');
-  return Number(text.slice(text.lastIndexOf(')') + 2).split(' ')[1]);
-};
-
 /** The starter of a pool's worker host, or null. */
-const starterOf = ({ pool }: Bench): number | null => {
-  const found = readdirSync('/proc').find((entry) => {
-    if (!/^[0-9]+$/.test(entry)) return false;
-    try {
-      const words = readFileSync(`/proc/${entry}/cmdline`, 'latin1');
-      return parentOf(Number(entry)) === pool.hostPid && words.includes('posix_spawn');
-    } catch {
-      return false;
-    }
-  });
-  return found === undefined ? null : Number(found);
-};
+const starterOf = ({ pool }: Bench): number | null =>
+  processesWith('posix_spawn').find((pid) => parentOf(pid) === pool.hostPid) ?? null;
 
 /** Environment for the pools of one test. */
 const setVariable = (t: TestContext, name: string, value: string): void => {
@@ -114,7 +93,7 @@ test('a starter that is killed takes its commands along, and the next ones run',
   const running = [1, 2].map((token) =>
     bench.run(shell(`MARK=${mark}; export MARK; sleep 600 & sleep 600`), { token }),
   );
-  await until(() => processesWith(mark).length >= 4, 'the commands run');
+  await waitUntil(() => processesWith(mark).length >= 4, 'the commands run');
   process.kill(starterOf(bench) ?? 0, 'SIGKILL');
   for (const { exitStatus, signal } of await Promise.all(running))
     assert.deepEqual([exitStatus, signal], [null, 'SIGKILL']);
@@ -164,11 +143,11 @@ test('a python3 that never answers does not keep commands from starting', async 
 
 test('the starter ends with its host', async (t) => {
   const bench = await startPool(t);
-  await until(() => starterOf(bench) !== null, 'the starter');
+  await waitUntil(() => starterOf(bench) !== null, 'the starter');
   const starter = starterOf(bench) ?? 0;
   process.kill(bench.pool.hostPid ?? 0, 'SIGKILL');
-  await until(() => bench.deaths.length > 0, 'the host is gone');
-  await until(() => !processesWith('posix_spawn').includes(starter), 'the starter is gone');
+  await waitUntil(() => bench.deaths.length > 0, 'the host is gone');
+  await waitUntil(() => !processesWith('posix_spawn').includes(starter), 'the starter is gone');
 });
 
 test('commands get the certificates that the worker host was started without', async (t) => {

@@ -1,30 +1,22 @@
 /** Real work: every generated SMT-LIB file through z3, by three masters, against plain xargs. */
 import { test } from 'node:test';
 import assert from 'node:assert/strict';
-import { createHash } from 'node:crypto';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { generateProblems } from './targets/smtlib.ts';
-import {
-  isLong,
-  missingPrograms,
-  publishedResults,
-  reportOf,
-  scratchDirectory,
-  start,
-  startCli,
-} from './targets/support.ts';
+import { missingPrograms, publishedResults, start, startCli } from './targets/support.ts';
+import { temporaryDirectory, sha256 } from '../support/fs.ts';
+import { isLong } from '../support/long.ts';
+import { reportIn } from './cli-helpers.ts';
 
 const PROBLEMS = isLong ? 400 : 120;
 const SEED = 20261130;
-
-const idOf = (text: string): string => createHash('sha256').update(text).digest('hex');
 
 test(
   `${PROBLEMS} SMT-LIB files, 3 masters with 2 workers: published once, verdicts as by xargs`,
   { skip: missingPrograms({ z3: 'z3', xargs: 'findutils' }) },
   async (context) => {
-    const scratch = scratchDirectory(context);
+    const scratch = temporaryDirectory(context);
     const [input, output] = [join(scratch, 'in'), join(scratch, 'out')];
     mkdirSync(input);
     const problems = generateProblems(PROBLEMS, SEED);
@@ -48,7 +40,7 @@ test(
     const command = ['--json', '--', 'z3', '{}'];
     const ended = await startCli(context, ['run', ...places, ...sizes, ...command]).ended;
     assert.equal(ended.status, 0, ended.stderr);
-    const report = reportOf(ended);
+    const report = reportIn(ended);
     assert.equal(report.schema, 'flockstep-report-v1');
     assert.deepEqual(
       [report.masters, report.items, report.published, report.failed],
@@ -57,7 +49,7 @@ test(
 
     const results = publishedResults(output);
     assert.equal(results.length, PROBLEMS);
-    const nameOf = new Map(problems.map(({ name, text }) => [idOf(text), name]));
+    const nameOf = new Map(problems.map(({ name, text }) => [sha256(text), name]));
     const byMasters = results.map(
       ({ item, record }) => `${nameOf.get(item)} ${record.stdout.text.trim()}`,
     );

@@ -8,15 +8,7 @@
  */
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
-import {
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  realpathSync,
-  rmSync,
-} from 'node:fs';
+import { mkdirSync, mkdtempSync, readdirSync, realpathSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
@@ -29,6 +21,7 @@ import type { Shim } from '../fault/shim.ts';
 import { digestOf, OTHER, otherWorks, REPLIER, groupsOf, type Work } from './call-job-work.ts';
 import type { ReplierJobPlan, ReplierStarted } from './call-job-replier.ts';
 import type { OutcomeLine, RequesterJobPlan } from './call-job-requester.ts';
+import { linesIn, namesIn } from './fs.ts';
 
 export type Role = 'replier' | 'requester';
 
@@ -64,15 +57,6 @@ interface Published {
   readonly name: string;
   readonly reply: Reply;
 }
-
-const linesOf = (path: string): string[] =>
-  existsSync(path)
-    ? readFileSync(path, 'utf8')
-        .split('\n')
-        .filter((line) => line !== '')
-    : [];
-
-const namesIn = (path: string): string[] => (existsSync(path) ? readdirSync(path) : []);
 
 /** What a replier may never say to a requester that keeps the rules. */
 const NEVER: ReadonlySet<number> = new Set([
@@ -160,7 +144,7 @@ export class CallJob {
       await link.ended;
       if (this.hasEnded) return;
       assert.equal(link.signal, 'SIGKILL', `${role} has ended by itself`);
-      const [at = '', ...bytes] = linesOf(`${rulesFile}.struck`);
+      const [at = '', ...bytes] = linesIn(`${rulesFile}.struck`);
       const wasStarting = started === null;
       this.deaths.push({ role, life, wasStarting, at, bytes: bytes.join('\n') });
       this.checkBounds();
@@ -177,15 +161,15 @@ export class CallJob {
 
   private async check(): Promise<void> {
     const table = await this.recovered();
-    const marks = [...linesOf(join(this.home, 'acts')), ...this.marks()];
+    const marks = [...linesIn(join(this.home, 'acts')), ...this.marks()];
     const count = (digest: string): number =>
       journalEffects(table.states, digest) + marks.filter((mark) => mark.endsWith(digest)).length;
-    const outcomes = linesOf(join(this.home, 'outcomes')).map(
+    const outcomes = linesIn(join(this.home, 'outcomes')).map(
       (line) => JSON.parse(line) as OutcomeLine,
     );
     this.lost = readdirSync(this.home)
       .filter((name) => name.endsWith('.struck'))
-      .flatMap((name) => linesOf(join(this.home, name)))
+      .flatMap((name) => linesIn(join(this.home, name)))
       .filter((line) => line.split(' ')[1] === 'lost');
     this.replied = outcomes.filter(({ outcome }) => outcome.kind === 'replied').length;
     for (const work of groupsOf(this.wish.isLarge ?? false).flat())
@@ -274,7 +258,7 @@ export class CallJob {
   }
 
   private published(): Published[] {
-    return linesOf(join(this.home, 'published')).flatMap((line) => {
+    return linesIn(join(this.home, 'published')).flatMap((line) => {
       // The last line of a life may be cut.
       if (!line.endsWith('}')) return [];
       const { text, ...rest } = JSON.parse(line) as Omit<Published, 'reply'> & { text: string };

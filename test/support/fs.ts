@@ -1,5 +1,6 @@
-/** Shared by the fs tests: a private directory that is gone after the test, whatever happened. */
-import { mkdtempSync, realpathSync, rmSync } from 'node:fs';
+/** Files and directories of tests. */
+import { createHash } from 'node:crypto';
+import { mkdtempSync, realpathSync, rmSync, existsSync, readdirSync, readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
@@ -11,11 +12,25 @@ import {
   type ProbeOptions,
 } from '../../src/fs/index.ts';
 
-export const temporaryDirectory = (test: TestContext): string => {
-  const path = mkdtempSync(join(realpathSync(tmpdir()), 'flockstep-fs-'));
-  test.after(() => rmSync(path, { recursive: true, force: true }));
+/** Removed after the test, whatever happened, unless FLOCKSTEP_TEST_KEEP is 1. */
+export const temporaryDirectory = (test: TestContext, parent = tmpdir()): string => {
+  const path = mkdtempSync(join(realpathSync(parent), 'flockstep-tmp-'));
+  test.after(() => {
+    if (process.env['FLOCKSTEP_TEST_KEEP'] === '1') test.diagnostic(`kept ${path}`);
+    else rmSync(path, { recursive: true, force: true, maxRetries: 5, retryDelay: 200 });
+  });
   return path;
 };
+
+/** The whole lines of a file that may not exist yet. */
+export const linesIn = (path: string): string[] =>
+  existsSync(path) ? readFileSync(path, 'utf8').split('\n').slice(0, -1) : [];
+
+/** The names in a directory that may not exist yet. */
+export const namesIn = (path: string): string[] => (existsSync(path) ? readdirSync(path) : []);
+
+export const sha256 = (bytes: Uint8Array | string): string =>
+  createHash('sha256').update(bytes).digest('hex');
 
 /** As a master does it: its lock process is the other one that tries the lock. */
 export const probe = async (options: Omit<ProbeOptions, 'locks'>): Promise<CapabilitySnapshot> => {

@@ -81,3 +81,12 @@ export class MountGround {
     rmSync(this.root, { recursive: true, force: true });
   }
 }
+
+/** A tmpfs of its own for one test, or null (and the test is skipped) where none can be mounted. */
+export const mountSmall = (test: TestContext, options: string): string | null => {
+  const ground = new MountGround(test);
+  const why = ground.mount('small', ['-t', 'tmpfs', '-o', `mode=700,${options}`, 'tmpfs']);
+  if (why === '') return `${ground.root}/small`;
+  test.skip(why);
+  return null;
+};

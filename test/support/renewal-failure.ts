@@ -2,7 +2,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
-import { Job, waitUntil, type JobOptions } from './renewal-job.ts';
+import { Job, type JobOptions } from './renewal-job.ts';
+import { waitUntil } from './wait.ts';
 
 export interface Break {
   readonly name: string;

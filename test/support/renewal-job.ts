@@ -21,22 +21,12 @@ import { fileURLToPath } from 'node:url';
 import { layout, type RenewalMetrics } from '../../src/records/index.ts';
 import type { MasterEvent, MasterOutcome } from '../../src/members/index.ts';
 import type { RenewalPlan, Said, Usage } from '../process/renewal-master.ts';
+import { waitUntil } from './wait.ts';
+import { processesWith, signalEach } from './processes.ts';
 
 const MASTER = fileURLToPath(new URL('../process/renewal-master.js', import.meta.url));
 const MARKER = 'FLOCKSTEP_TEST_MARKER';
-const PATIENCE_MS = 120_000;
-
-export const waitUntil = async (
-  condition: () => boolean | Promise<boolean>,
-  what: string,
-  patienceMs = PATIENCE_MS,
-): Promise<void> => {
-  const deadline = performance.now() + patienceMs;
-  while (!(await condition())) {
-    if (performance.now() > deadline) throw new Error(`gave up waiting for ${what}`);
-    await new Promise((wake) => setTimeout(wake, 5));
-  }
-};
+const GENERATIONS_MS = 120_000;
 
 export type Settings = Partial<Omit<RenewalPlan, 'dir' | 'output' | 'input' | 'rank' | 'size'>>;
 
@@ -140,29 +130,6 @@ export class Master {
   }
 }
 
-/** Processes, of any parent, whose environment carries the marker of a job. */
-const markedBy = (value: string): number[] =>
-  readdirSync('/proc')
-    .filter((name) => /^[0-9]+$/.test(name))
-    .map(Number)
-    .filter((pid) => {
-      try {
-        if (/^State:\s+[ZX]/m.test(readFileSync(`/proc/${pid}/status`, 'utf8'))) return false;
-        return readFileSync(`/proc/${pid}/environ`, 'utf8').includes(`${MARKER}=${value}\0`);
-      } catch {
-        return false;
-      }
-    });
-
-/** It may end by itself between being seen and being killed. */
-const killIfThere = (pid: number): void => {
-  try {
-    process.kill(pid, 'SIGKILL');
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code !== 'ESRCH') throw error;
-  }
-};
-
 export class Job {
   readonly scratch: string;
   readonly dir: string;
@@ -178,7 +145,7 @@ export class Job {
     this.#marker = `${this.scratch}-${resumes === undefined ? 'first' : 'resumed'}`;
     context.after(async () => {
       for (const master of this.masters) master.child.kill('SIGKILL');
-      for (const pid of this.processes()) killIfThere(pid);
+      signalEach(this.processes(), 'SIGKILL');
       await waitUntil(() => this.processes().length === 0, 'the processes of a job to end');
       rmSync(this.scratch, { recursive: true, force: true, maxRetries: 5 });
     });
@@ -220,7 +187,7 @@ export class Job {
 
   /** Every process of this job that is there now. */
   processes(): number[] {
-    return markedBy(this.#marker);
+    return processesWith(`${MARKER}=${this.#marker}\0`);
   }
 
   /** The same, each with its words and what it waits for in the kernel. */
@@ -242,10 +209,14 @@ export class Job {
 
   /** Every master has completed that generation, the proof holds, and workers have published if they are to. */
   async reach(generation: number, publishing = true): Promise<void> {
-    await waitUntil(() => {
-      if (!this.isRunning) throw new Error(`a master ended early:\n${this.tell()}`);
-      return this.masters.every((each) => each.generation >= generation && each.isProved);
-    }, `generation ${generation}`);
+    await waitUntil(
+      () => {
+        if (!this.isRunning) throw new Error(`a master ended early:\n${this.tell()}`);
+        return this.masters.every((each) => each.generation >= generation && each.isProved);
+      },
+      `generation ${generation}`,
+      GENERATIONS_MS,
+    );
     if (publishing) await waitUntil(() => this.results().length > 0, 'a result');
   }
 

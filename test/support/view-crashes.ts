@@ -7,7 +7,7 @@ import { existsSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { fileURLToPath } from 'node:url';
-import { publishedResults, start, startCli, waitUntil } from '../process/targets/support.ts';
+import { publishedResults, start, startCli } from '../process/targets/support.ts';
 import type { Shim } from '../../src/testing/index.ts';
 import { stormFault } from './storm-judge.ts';
 import {
@@ -22,6 +22,7 @@ import {
   type Member,
 } from './storm-processes.ts';
 import type { ViewMasterPlan } from './view-master.ts';
+import { waitUntil } from './wait.ts';
 
 const MASTER = fileURLToPath(new URL('view-master.js', import.meta.url));
 const TTL_MS = 2_000;

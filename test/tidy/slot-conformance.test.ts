@@ -1,7 +1,6 @@
 /** Every row of the slot table has its tests (test/calls/slot-conformance.md). */
 import assert from 'node:assert/strict';
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { before, describe, it, test } from 'node:test';
 import {
@@ -15,6 +14,7 @@ import {
 import { SENTENCES } from '../support/slot-sentences.ts';
 import { titlesIn } from '../support/test-titles.ts';
 import { projectRoot } from './files.ts';
+import { temporaryDirectory } from '../support/fs.ts';
 
 describe('the slot table', () => {
   const statements = readStatements();
@@ -62,8 +62,7 @@ describe('the slot table', () => {
 });
 
 test('titles are found as the runner would find them, and none is run', (context) => {
-  const folder = mkdtempSync(join(tmpdir(), 'flockstep-titles-'));
-  context.after(() => rmSync(folder, { recursive: true, force: true }));
+  const folder = temporaryDirectory(context);
   const path = join(folder, 'some.test.mjs');
   writeFileSync(
     path,

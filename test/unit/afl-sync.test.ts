@@ -1,7 +1,6 @@
 /** The parts of a hybrid campaign that work on an AFL++ sync directory. */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
-import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { contentDigest } from '../../src/records/index.ts';
@@ -12,13 +11,13 @@ import {
   Seats,
   shareOfFuzzers,
 } from '../../src/workers/index.ts';
+import { temporaryDirectory } from '../support/fs.ts';
 
 const epoch = 'ab'.repeat(32);
 const OWN = 'flockstep-abababab';
 
 const directory = (t: TestContext) => {
-  const root = fs.mkdtempSync(join(tmpdir(), 'flockstep-afl-'));
-  t.after(() => fs.rmSync(root, { recursive: true, force: true }));
+  const root = temporaryDirectory(t);
   const path = (name: string): string => join(root, name);
   const write = (name: string, text: string): void => {
     fs.mkdirSync(dirname(path(name)), { recursive: true });

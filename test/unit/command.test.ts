@@ -1,8 +1,7 @@
 /** Placeholders of a command, and whether its program is there. */
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
-import { chmodSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { chmodSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
 import {
@@ -15,6 +14,7 @@ import {
 } from '../../src/records/index.ts';
 import { checkCommand, findProgram } from '../../src/workers/index.ts';
 import { golden, goldenError } from '../support/golden.ts';
+import { temporaryDirectory } from '../support/fs.ts';
 
 const values = { path: '/in/a b', id: 'f00d', out: '/out/x' };
 
@@ -176,8 +176,7 @@ test('a command that is none is told in one line', (t) => {
 });
 
 test('a program is found as execvp would find it', (t) => {
-  const root = mkdtempSync(join(tmpdir(), 'flockstep-test-'));
-  t.after(() => rmSync(root, { recursive: true, force: true }));
+  const root = temporaryDirectory(t);
   for (const directory of ['one', 'two']) mkdirSync(join(root, directory));
   writeFileSync(join(root, 'one', 'plain'), '');
   mkdirSync(join(root, 'one', 'both'));

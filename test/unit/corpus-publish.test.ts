@@ -1,12 +1,10 @@
 /** Stage, inventory, seal and publish: crash points, races, planted names, budgets. */
 import assert from 'node:assert/strict';
-import { createHash } from 'node:crypto';
 import {
   existsSync,
   linkSync,
   lstatSync,
   mkdirSync,
-  mkdtempSync,
   readFileSync,
   readdirSync,
   rmSync,
@@ -16,22 +14,19 @@ import {
   truncateSync,
   writeFileSync,
 } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { RealCorpus, type CorpusOptions } from '../../src/storage/index.ts';
 import type { OutputFile } from '../../src/ports/index.ts';
 import { buildResult, openResult } from '../../src/records/index.ts';
 import { golden } from '../support/golden.ts';
+import { temporaryDirectory, sha256 } from '../support/fs.ts';
 
 const EPOCH = 'e'.repeat(64);
 const ITEM = 'ab'.repeat(32);
-const sha256 = (text: string | Uint8Array): string =>
-  createHash('sha256').update(text).digest('hex');
 
 const setUp = (t: TestContext) => {
-  const root = mkdtempSync(join(tmpdir(), 'flockstep-test-'));
-  t.after(() => rmSync(root, { recursive: true, force: true }));
+  const root = temporaryDirectory(t);
   const paths = { directory: join(root, 'coordination'), output: join(root, 'output') };
   for (const path of Object.values(paths)) mkdirSync(path);
   const master = (more: Partial<CorpusOptions> = {}) =>

@@ -1,11 +1,9 @@
 /** What becomes an item, under which id and name, and what is refused. */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { createHash } from 'node:crypto';
 import {
   chmodSync,
   mkdirSync,
-  mkdtempSync,
   readFileSync,
   readdirSync,
   rmSync,
@@ -22,22 +20,16 @@ import { inputSources } from '../../src/inputs/index.ts';
 import type { ScanEntry } from '../../src/ports/index.ts';
 import { directoryContent } from '../../src/records/index.ts';
 import { golden, goldenError } from '../support/golden.ts';
+import { temporaryDirectory, sha256 } from '../support/fs.ts';
 
 const EPOCH = 'e'.repeat(64);
-const sha256 = (text: string | Uint8Array): string =>
-  createHash('sha256').update(text).digest('hex');
 
 /** Where each Linux has another file system than that of its temporary files. */
 const otherFileSystem = '/dev/shm';
 
 const setUp = (t: TestContext, inputsBelow = tmpdir()) => {
-  const makeRoot = (parent: string): string => {
-    const made = mkdtempSync(join(parent, 'flockstep-test-'));
-    t.after(() => rmSync(made, { recursive: true, force: true }));
-    return made;
-  };
-  const shared = makeRoot(tmpdir());
-  const root = inputsBelow === tmpdir() ? shared : makeRoot(inputsBelow);
+  const shared = temporaryDirectory(t);
+  const root = inputsBelow === tmpdir() ? shared : temporaryDirectory(t, inputsBelow);
   const paths = { directory: join(shared, 'coordination'), output: join(shared, 'output') };
   const inputs = join(root, 'inputs');
   for (const path of [paths.directory, paths.output, inputs]) mkdirSync(path);

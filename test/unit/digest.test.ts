@@ -3,6 +3,7 @@ import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import * as digest from '../../src/records/digest.ts';
+import { sha256 } from '../support/fs.ts';
 
 interface Timing {
   readonly interval: number;
@@ -42,7 +43,6 @@ interface Vectors {
 
 // Tests run from the repository root, compiled below dist/; the vectors are data, not compiled.
 const vectors = JSON.parse(readFileSync('test/unit/vectors/golden.json', 'utf8')) as Vectors;
-const sha256 = (text: string): string => createHash('sha256').update(text).digest('hex');
 const timing = (from: Timing): digest.RenewalTiming => ({
   intervalSeconds: from.interval,
   timeoutSeconds: from.timeout,

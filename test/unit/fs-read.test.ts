@@ -1,19 +1,13 @@
 /** Reading whole files by name: what polls rely on. */
 import assert from 'node:assert/strict';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { readRegularFile } from '../../src/fs/index.ts';
-
-const scratch = (context: { after(work: () => void): void }): string => {
-  const path = mkdtempSync(join(tmpdir(), 'flockstep-read-'));
-  context.after(() => rmSync(path, { recursive: true, force: true }));
-  return path;
-};
+import { temporaryDirectory } from '../support/fs.ts';
 
 test('what is known is returned itself while the file rests, and never when it changed', (context) => {
-  const path = join(scratch(context), 'file');
+  const path = join(temporaryDirectory(context), 'file');
   writeFileSync(path, 'first');
   const known = readRegularFile(path, 100);
   assert.ok(known !== null);
@@ -28,7 +22,7 @@ test('what is known is returned itself while the file rests, and never when it c
 });
 
 test('sizes around the internal buffer and the limit are read whole or refused', (context) => {
-  const path = join(scratch(context), 'file');
+  const path = join(temporaryDirectory(context), 'file');
   const page = 64 * 1024;
   for (const bytes of [page - 1, page, page + 1, 3 * page]) {
     const content = Buffer.from(Array.from({ length: bytes }, (_, index) => index % 251));

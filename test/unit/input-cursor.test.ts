@@ -1,15 +1,9 @@
 import assert from 'node:assert/strict';
-import { appendFileSync, mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { appendFileSync, mkdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { test, type TestContext } from 'node:test';
+import { test } from 'node:test';
 import { InputCursor } from '../../src/inputs/index.ts';
-
-const scratch = (t: TestContext): string => {
-  const path = mkdtempSync(join(tmpdir(), 'flockstep-cursor-'));
-  t.after(() => rmSync(path, { recursive: true, force: true }));
-  return path;
-};
+import { temporaryDirectory } from '../support/fs.ts';
 
 const one = { rank: 0, size: 1 };
 
@@ -22,7 +16,7 @@ const put = (root: string, name: string, text = name): void => {
 };
 
 test('a file is taken once it looked the same twice, and never again', async (t) => {
-  const root = scratch(t);
+  const root = temporaryDirectory(t);
   const cursor = new InputCursor(root, () => true);
   put(root, 'a');
   put(root, 'deep/er/b');
@@ -40,7 +34,7 @@ test('a file is taken once it looked the same twice, and never again', async (t)
 });
 
 test('an unchanged tree is not listed again, and a change is found', async (t) => {
-  const root = scratch(t);
+  const root = temporaryDirectory(t);
   for (let index = 0; index < 20; index++) put(root, `d${index}/f`);
   const cursor = new InputCursor(root, () => true);
   for (let times = 0; times < 8; times++) await look(cursor);
@@ -54,7 +48,7 @@ test('an unchanged tree is not listed again, and a change is found', async (t) =
 });
 
 test('an AFL++ instance: its queue alone, by ascending numbers, also when it starts anew', async (t) => {
-  const root = scratch(t);
+  const root = temporaryDirectory(t);
   for (const name of ['fuzzer_stats', 'queue/.state/x', 'queue/.cur_input', 'crashes/README.txt'])
     put(root, `out/${name}`);
   put(root, 'out/crashes/id:000000,sig:11');
@@ -75,7 +69,7 @@ test('an AFL++ instance: its queue alone, by ascending numbers, also when it sta
 });
 
 test('shares are disjoint and cover all; another share begins anew; forgotten is new again', async (t) => {
-  const root = scratch(t);
+  const root = temporaryDirectory(t);
   const names = Array.from({ length: 40 }, (_, index) => `f${String(index).padStart(2, '0')}`);
   for (const name of names) put(root, name);
   const taken: string[] = [];

@@ -1,14 +1,13 @@
 /** Which recorded root a directory is, and the origins of the files below it. */
 import assert from 'node:assert/strict';
-import { cpSync, mkdirSync, mkdtempSync, realpathSync, renameSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { cpSync, mkdirSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { matchRoots, type Match, type Root } from '../../src/inputs/index.ts';
+import { temporaryDirectory } from '../support/fs.ts';
 
 const jobIn = (context: TestContext, directories: readonly string[]) => {
-  const top = realpathSync(mkdtempSync(join(tmpdir(), 'flockstep-roots-')));
-  context.after(() => rmSync(top, { recursive: true, force: true }));
+  const top = temporaryDirectory(context);
   const at = (name: string): string => join(top, name);
   const make = (name: string): void => void mkdirSync(at(name), { recursive: true });
   for (const name of directories) make(name);

@@ -1,7 +1,6 @@
 /** Which job and which item a person means. */
 import assert from 'node:assert/strict';
-import { mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { findItems, placeAmong, placeOfJob, type NamedPlace } from '../../src/job/index.ts';
@@ -9,10 +8,10 @@ import { linkJobDirectories } from '../../src/fs/index.ts';
 import { layout, type ItemState } from '../../src/records/index.ts';
 import type { ShardState } from '../../src/ledger/index.ts';
 import { goldenError } from '../support/golden.ts';
+import { temporaryDirectory } from '../support/fs.ts';
 
 const folderFor = (context: TestContext): ((...names: string[]) => string) => {
-  const root = realpathSync(mkdtempSync(join(tmpdir(), 'flockstep-place-')));
-  context.after(() => rmSync(root, { recursive: true, force: true }));
+  const root = temporaryDirectory(context);
   return (...names) => {
     const path = join(root, ...names);
     mkdirSync(path, { recursive: true });

@@ -1,19 +1,18 @@
 /** The lock that gives a job log one writer at a time, on real files of one host. */
 import assert from 'node:assert/strict';
-import { mkdirSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { JoblogLock } from '../../src/cli/index.ts';
 import { FileLocks } from '../../src/fs/index.ts';
 import { layout } from '../../src/records/index.ts';
+import { temporaryDirectory } from '../support/fs.ts';
 
 const EPOCH = 'e'.repeat(64);
 
 const locksIn = (t: TestContext): ((memberTtlMs: number) => JoblogLock) => {
-  const root = mkdtempSync(join(tmpdir(), 'flockstep-joblog-'));
-  t.after(() => rmSync(root, { recursive: true }));
+  const root = temporaryDirectory(t);
   mkdirSync(join(root, layout.outputs(EPOCH)), { recursive: true });
   const directory = { listFresh: (path: string): string[] => readdirSync(join(root, path)) };
   return (memberTtlMs) =>

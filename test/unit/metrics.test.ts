@@ -1,13 +1,13 @@
 /** The text of `--metrics`, by a strict reader; figures of several masters together. */
 import assert from 'node:assert/strict';
-import { existsSync, mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { MetricsFile, mergeFigures } from '../../src/cli/index.ts';
 import { metricsText, type Figures } from '../../src/text/index.ts';
 import { parsePrometheus, valueOf } from '../support/prometheus.ts';
+import { temporaryDirectory } from '../support/fs.ts';
 
 const FIGURES: Figures = {
   ...{ rank: 0, masters: 2, pending: 5, running: 2, done: 3, failed: 1 },
@@ -65,8 +65,7 @@ test('a master that ended before it knew of any item tells of none', () => {
 });
 
 test('nothing is written before each master has told its figures, or has ended', async (t) => {
-  const directory = mkdtempSync(join(tmpdir(), 'flockstep-metrics-'));
-  t.after(() => rmSync(directory, { recursive: true }));
+  const directory = temporaryDirectory(t);
   const path = join(directory, 'job.prom');
   const written = async (
     localMasters: number,

@@ -1,7 +1,6 @@
 /** The store of results on real files whose fsync fails: no data is relied on after that. */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
-import { tmpdir } from 'node:os';
 import { dirname, join, relative } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { ResultStore, lostOutputErrno } from '../../src/commit/index.ts';
@@ -11,6 +10,7 @@ import { RealOutputFiles, syncSlotsFor, withSyncSlot } from '../../src/fs/index.
 import { noResult } from '../../src/work/index.ts';
 import { isTransientStoreError } from '../../src/ports/index.ts';
 import { isLaterAttempt, latestInTables } from '../../src/job/index.ts';
+import { temporaryDirectory } from '../support/fs.ts';
 
 const EPOCH = 'e'.repeat(64);
 const ITEM = 'ab'.repeat(32);
@@ -34,8 +34,7 @@ const recordOf = (token: number, more: { isLong?: true; reason?: string } = {}):
 
 /** Logs each sync and link, and lets the next sync of a path fail. */
 const scene = (context: TestContext, results: 'files' | 'table' = 'files') => {
-  const root = fs.mkdtempSync(join(tmpdir(), 'flockstep-test-'));
-  context.after(() => fs.rmSync(root, { recursive: true, force: true }));
+  const root = temporaryDirectory(context);
   const calls: string[] = [];
   let failing: RegExp | null = null;
   const sync = async (file: string | Buffer, real: () => Promise<void>): Promise<void> => {

@@ -1,15 +1,6 @@
 /** Results as people and programs read them, and the names under which they are exported. */
 import assert from 'node:assert/strict';
-import {
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  symlinkSync,
-  writeFileSync,
-} from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import Papa from 'papaparse';
@@ -25,6 +16,7 @@ import {
 } from '../../src/cli/index.ts';
 import { ExportTree } from '../../src/storage/index.ts';
 import type { ItemResult } from '../../src/job/index.ts';
+import { temporaryDirectory } from '../support/fs.ts';
 
 const result = (name: string, about: Partial<ItemResult> = {}): ItemResult => ({
   ...{ item: 'a'.repeat(64), content: 'a'.repeat(64), name, parameters: [], status: 'done' },
@@ -141,8 +133,7 @@ test('names that lead elsewhere, are too long or meet each other get places of t
 });
 
 test('an export follows no link out of its directory, and spares what a link leads to', async (t) => {
-  const ground = mkdtempSync(join(tmpdir(), 'flockstep-export-'));
-  t.after(() => rmSync(ground, { recursive: true, force: true }));
+  const ground = temporaryDirectory(t);
   const [outside, root] = [join(ground, 'outside'), join(ground, 'root')];
   mkdirSync(outside);
   writeFileSync(join(outside, 'stdout'), 'mine');

@@ -1,9 +1,7 @@
 /** Placeholders inside the script of a shell, checked against real shells. */
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { readdirSync } from 'node:fs';
 import test, { type TestContext } from 'node:test';
 import * as fc from 'fast-check';
 import {
@@ -18,6 +16,7 @@ import {
 } from '../../src/records/index.ts';
 import { golden } from '../support/golden.ts';
 import { amount } from '../support/long.ts';
+import { temporaryDirectory } from '../support/fs.ts';
 
 const SEED = amount('FLOCKSTEP_FIRST_SEED', 1, 1);
 const RUNS = amount('FLOCKSTEP_SEEDS', 25, 2000);
@@ -65,12 +64,6 @@ const anyName = fc.oneof(
   fc.uint8Array({ min: 1, minLength: 1 }).map((bytes) => textOfBytes(Buffer.from(bytes))),
 );
 
-const emptyDirectory = (t: TestContext): string => {
-  const path = mkdtempSync(join(tmpdir(), 'flockstep-test-'));
-  t.after(() => rmSync(path, { recursive: true, force: true }));
-  return path;
-};
-
 /** The output of each script. xargs starts the shell, because Node cannot pass every byte. */
 const outputsOf = (shell: string, scripts: readonly string[], cwd: string): string[] => {
   const input = bytesOfText(scripts.join("\nprintf '\\0'\n"));
@@ -81,7 +74,7 @@ const outputsOf = (shell: string, scripts: readonly string[], cwd: string): stri
 for (const shell of ['dash', 'bash', 'zsh']) {
   const skip = spawnSync(shell, ['-c', ':']).status === 0 ? false : `${shell} is missing`;
   test(`any file name reaches the command unchanged under ${shell}`, { skip }, (t) => {
-    const cwd = emptyDirectory(t);
+    const cwd = temporaryDirectory(t);
     const property = fc.property(anyName, (name) => {
       const scripts = [...QUOTABLE, ...LIMITED].flatMap((script) => {
         const argv = expand([shell, '-c', script], name);

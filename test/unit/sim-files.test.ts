@@ -10,13 +10,8 @@ import {
   type SimulatedPorts,
   type SimulatedWorld,
 } from '../../src/sim/index.ts';
+import { bytesOf, CAPACITY, line, MAX, text } from './support/contract.ts';
 
-const CAPACITY = 4096;
-const MAX = 1 << 20;
-const bytesOf = (content: string): Uint8Array => Buffer.from(content, 'utf8');
-const text = (bytes: Uint8Array | null): string | null =>
-  bytes === null ? null : Buffer.from(bytes).toString('utf8');
-const line = (fill: string): Uint8Array => bytesOf(`${fill.repeat(CAPACITY - 1)}\n`);
 const always = (budget: number) => ({ probability: 1, budget });
 const delayed = (maxMs: number) => ({ probability: 1, minMs: maxMs / 2, maxMs });
 const visibility = (patch: Partial<FaultPlan['visibility']>): Pick<FaultPlan, 'visibility'> => ({

@@ -13,8 +13,8 @@ import {
 } from '../../src/allocations/index.ts';
 import { FLAGS, jobEndIn } from '../../src/cli/index.ts';
 import { ERRORS, type ErrorCode } from '../../src/records/index.ts';
-import { scratchDirectory } from '../process/targets/support.ts';
 import { golden, goldenError } from '../support/golden.ts';
+import { temporaryDirectory } from '../support/fs.ts';
 
 /** One word for each start of slot 7: what it did besides beginning. */
 const why = (starts: string, replacementsMax = 20, maxInterruptions = 3): string => {
@@ -89,7 +89,7 @@ test('options for sbatch: each is one argument, and none can become the script',
 });
 
 test('the script gives the master every byte of every word, and no word begins a line', (context) => {
-  const root = scratchDirectory(context);
+  const root = temporaryDirectory(context);
   const every = String.fromCharCode(
     ...Array.from({ length: 255 }, (_, at) => (at < 127 ? at + 1 : 0xdc01 + at)),
   );

@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import { STATUS, STRAY_REFUSALS_MAX } from '../../../src/calls/index.ts';
 import { bodySays, headerSays, okBody, Peer, step, type Session } from '../kit.ts';
-import { isLong } from '../../process/targets/support.ts';
 import { isFullSize, type Row, type RowWorld } from '../world.ts';
+import { isLong } from '../../support/long.ts';
 
 const SLOTS = 4;
 const CACHED_BYTES = 600;

@@ -11,8 +11,8 @@ import {
   sameBody,
   untouched,
 } from '../kit.ts';
-import { isLong } from '../../process/targets/support.ts';
 import type { FileLevel, Row, RowWorld, ScriptLevel, Told } from '../world.ts';
+import { isLong } from '../../support/long.ts';
 
 const NO_FILES = { pure: 'the functions are given text; what a file does is a matter of files' };
 

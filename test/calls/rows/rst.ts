@@ -13,8 +13,8 @@ import {
   Session,
   step,
 } from '../kit.ts';
-import { isLong } from '../../process/targets/support.ts';
 import type { FileLevel, Row, RowWorld, Told } from '../world.ts';
+import { isLong } from '../../support/long.ts';
 
 const NO_FILES = {
   pure: 'the journal of the functions is no text; see test/calls/journal.test.ts',

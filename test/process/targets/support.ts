@@ -1,17 +1,19 @@
 /**
- * What the tests with real programs share: a scratch directory, processes that never outlive their
- * test, the built command line, and a look at what a run has published.
+ * What the tests with real programs share: processes that never outlive their test,
+ * the built command line, and a look at what a run has published.
  */
 import { spawn } from 'node:child_process';
-import { accessSync, constants, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { accessSync, constants, readdirSync, readFileSync } from 'node:fs';
 import { delimiter, join, resolve } from 'node:path';
 import type { TestContext } from 'node:test';
+import { capture, CLI, signalEach } from '../../support/processes.ts';
+
+export { temporaryDirectory as scratchDirectory } from '../../support/fs.ts';
+export { isLong } from '../../support/long.ts';
+export { reportIn as reportOf } from '../cli-helpers.ts';
 
 /** The repository: this file runs as dist/test/process/targets/support.js. */
 export const repository = resolve(import.meta.dirname, '../../../..');
-const cli = join(repository, 'dist/src/cli/main.js');
-export { isLong } from '../../support/long.ts';
 
 /** Where a program of this name is found; '' where it is not. */
 export const programPath = (program: string): string =>
@@ -34,16 +36,6 @@ export function missingPrograms(programs: Readonly<Record<string, string>>): str
   return missing
     .map(([program, debianPackage]) => `${program} is missing (Debian package ${debianPackage})`)
     .join(', ');
-}
-
-/** A directory of the test's own, removed after it whatever happened. */
-export function scratchDirectory(test: TestContext): string {
-  const path = mkdtempSync(join(tmpdir(), 'flockstep-targets-'));
-  test.after(() => {
-    if (process.env['FLOCKSTEP_TEST_KEEP'] === '1') test.diagnostic(`kept ${path}`);
-    else rmSync(path, { recursive: true, force: true, maxRetries: 5, retryDelay: 200 });
-  });
-  return path;
 }
 
 export interface Ended {
@@ -73,25 +65,15 @@ export function start(
     stdio: ['ignore', 'pipe', 'pipe'],
     env: { ...process.env, ...environment },
   });
-  const texts = { stdout: '', stderr: '' };
-  child.stdout.setEncoding('utf8').on('data', (text: string) => (texts.stdout += text));
-  child.stderr.setEncoding('utf8').on('data', (text: string) => (texts.stderr += text));
   let isOver = false;
-  const ended = new Promise<Ended>((settle, fail) => {
-    child.once('error', fail);
-    child.once('close', (status, signal) => {
-      isOver = true;
-      settle({ status, signal, ...texts, elapsedMs: performance.now() - from });
-    });
+  const ended = capture(child).ended.then((output): Ended => {
+    isOver = true;
+    return { ...output, signal: child.signalCode, elapsedMs: performance.now() - from };
   });
   const { pid } = child;
   test.after(async () => {
     if (pid === undefined || isOver) return;
-    try {
-      process.kill(-pid, 'SIGKILL');
-    } catch {
-      // The group has ended meanwhile.
-    }
+    signalEach([-pid], 'SIGKILL');
     await ended;
   });
   // Whoever awaits `ended` sees the error; nobody awaiting must not end the test runner.
@@ -101,37 +83,10 @@ export function start(
 }
 
 export const startCli = (test: TestContext, args: readonly string[]): Started =>
-  start(test, [process.execPath, cli, ...args]);
+  start(test, [process.execPath, CLI, ...args]);
 
 /** Arguments of one of the masters that a launcher would start. */
-export const cliArgv = (args: readonly string[]): string[] => [process.execPath, cli, ...args];
-
-/** The fields of flockstep-report-v1 that these tests look at. */
-export interface Report {
-  readonly schema: string;
-  readonly epoch: string;
-  readonly view: number | null;
-  readonly error: { readonly code: string; readonly message: string } | null;
-  readonly masters: number;
-  readonly clients: number;
-  readonly verified: boolean;
-  readonly items: number;
-  readonly published: number;
-  readonly failed: number;
-  readonly exitCode: number;
-}
-
-/** The report of a command with --json: one object on standard output and nothing else. */
-export function reportOf(ended: Ended): Report {
-  try {
-    return JSON.parse(ended.stdout) as Report;
-  } catch (error) {
-    throw new Error(
-      `no report: status ${ended.status}, signal ${ended.signal}\n${ended.stdout}\n${ended.stderr}`,
-      { cause: error },
-    );
-  }
-}
+export const cliArgv = (args: readonly string[]): string[] => [process.execPath, CLI, ...args];
 
 export interface PublishedResult {
   readonly item: string;
@@ -156,17 +111,4 @@ export function publishedResults(output: string, { isKilled = false } = {}): Pub
     }
   }
   return found;
-}
-
-/** Waits until `condition` holds; gives up loudly. */
-export async function waitUntil(
-  condition: () => boolean,
-  what: string,
-  timeoutMs = 60_000,
-): Promise<void> {
-  const deadline = performance.now() + timeoutMs;
-  while (!condition()) {
-    if (performance.now() > deadline) throw new Error(`gave up waiting for ${what}`);
-    await new Promise((wake) => setTimeout(wake, 20));
-  }
 }

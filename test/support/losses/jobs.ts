@@ -6,7 +6,8 @@
  */
 import { chmodSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { sha256 } from '../../process/job-files.ts';
+import { sha256 } from '../fs.ts';
+import { CLI } from '../processes.ts';
 
 export const LONG_BYTES = 100_000;
 
@@ -74,14 +75,13 @@ export interface Job {
   readonly resumed: readonly string[];
 }
 
-const main = resolve(import.meta.dirname, '../../../src/cli/main.js');
 const client = resolve(import.meta.dirname, 'client.js');
 const damage = resolve(import.meta.dirname, 'damage.js');
 
 const INPUTS = ['text-1', 'text-2', 'silent-1', 'flaky-1', 'long-1', 'files-1', 'text-3'];
 
 const run = (word: string, ...options: readonly string[]): string[] => [
-  ...[main, 'run', '--input', 'in', '--output', 'out', '--workers', '2', '--json'],
+  ...[CLI, 'run', '--input', 'in', '--output', 'out', '--workers', '2', '--json'],
   ...['--progress', 'live', '--max-attempts', '9', '--renew-interval', '0', '--member-ttl', '20'],
   ...[...options, '--', './command', '{}', '{out}', word],
 ];

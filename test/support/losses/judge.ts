@@ -12,14 +12,15 @@ import {
   rmSync,
   writeFileSync,
 } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { join } from 'node:path';
 import { readResults } from '../../../src/index.ts';
 import { messageOf } from '../../../src/records/index.ts';
-import { sha256 } from '../../process/job-files.ts';
 import { repair } from './damage.ts';
 import { writeTree, type Tree } from './disk.ts';
 import { endingOf, failedOf, filesOf, hasTables, itemsOf, layOut, type Job } from './jobs.ts';
 import { runProgram } from './record.ts';
+import { sha256 } from '../fs.ts';
+import { CLI } from '../processes.ts';
 
 /** What there was when it happened. */
 export interface Crash {
@@ -63,7 +64,6 @@ export const shownIn = (bytes: Buffer): Shown | null => {
 export const labelOf = (name: string | null): string => (name ?? '').replace(/^.*\//, '');
 
 const RESUME_MS = 90_000;
-const main = resolve(import.meta.dirname, '../../../src/cli/main.js');
 
 const linesIn = (text: string): string[] => text.split('\n').slice(0, -1);
 
@@ -213,7 +213,7 @@ export const faultsIn = async (
   directory: string,
 ): Promise<string[]> => {
   const look = (...words: readonly string[]) =>
-    runProgram({ words: [process.execPath, main, ...words], cwd: directory, timeoutMs: RESUME_MS });
+    runProgram({ words: [process.execPath, CLI, ...words], cwd: directory, timeoutMs: RESUME_MS });
   const ran = linesIn(readFileSync(join(directory, 'ran'), 'utf8').slice(before.ran.length));
   const results = resultsBelow(directory);
   const verify = () => look('verify', 'out/.flockstep', '--output', 'out');

@@ -3,14 +3,14 @@
  * one ends the job. Calls are counted from the first execution on.
  */
 import { existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Shim } from '../../../src/testing/index.ts';
 import { faultsIn, lastOf, resultsBelow, shownIn } from './judge.ts';
 import { jobs, layOut, type Job } from './jobs.ts';
 import { runProgram } from './record.ts';
+import { CLI } from '../processes.ts';
 
-const main = resolve(import.meta.dirname, '../../../src/cli/main.js');
 const LIMIT_MS = 120_000;
 
 export interface Strike {
@@ -22,7 +22,7 @@ export interface Strike {
 }
 
 const master = (rank: number): string[] => [
-  ...[process.execPath, main, 'master', '--size', '2', '--rank', String(rank), '--run-id', 'one'],
+  ...[process.execPath, CLI, 'master', '--size', '2', '--rank', String(rank), '--run-id', 'one'],
   ...['--input', 'in', '--output', 'out', '--dir', 'out/.flockstep', '--workers', '1', '--json'],
   ...['--feedback', '--max-attempts', '9', '--renew-interval', '0', '--member-ttl', '5'],
   ...['--', './command', '{}', '{out}', 'one'],

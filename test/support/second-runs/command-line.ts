@@ -3,35 +3,20 @@ import assert from 'node:assert/strict';
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { TestContext } from 'node:test';
-import {
-  childrenOf,
-  flockstep,
-  isRunning,
-  waitUntil,
-  type Running,
-} from '../../process/cli-helpers.ts';
+import { flockstep, waitUntil, type Running } from '../../process/cli-helpers.ts';
 import { isListed } from './sequence.ts';
 import { inputOf } from './solver.ts';
 import type { Invocation, Observation, Product, Row } from './terms.ts';
+import { isRunning, signalEach, withDescendants } from '../processes.ts';
 
 const linesOf = (text: string): string[] => text.split('\n').slice(0, -1);
-
-const withDescendants = (pid: number): number[] => [
-  pid,
-  ...childrenOf(pid).flatMap(withDescendants),
-];
 
 /** As when the node fails: no process of the run can answer the death of another. */
 const killAll = async ({ child }: Running): Promise<void> => {
   assert.ok(child.pid !== undefined);
   const pids = withDescendants(child.pid);
-  for (const signal of ['SIGSTOP', 'SIGKILL'])
-    for (const pid of pids)
-      try {
-        process.kill(pid, signal);
-      } catch {
-        // A short command has ended since it was listed.
-      }
+  signalEach(pids, 'SIGSTOP');
+  signalEach(pids, 'SIGKILL');
   await waitUntil(() => !pids.some(isRunning), 'the killed processes to end');
 };
 
