@@ -22,7 +22,7 @@ import { openCoordinationDirectory } from '../../src/storage/index.ts';
 import { isQualification, type Qualification } from '../../src/records/index.ts';
 import { assertComplete, assertExecutedOnce } from '../process/bad-input-helpers.ts';
 import { flockstep, makeGround, waitUntil, type Running } from '../process/cli-helpers.ts';
-import { lineOf } from '../support/fs.ts';
+import { lineOf, linesIn } from '../support/fs.ts';
 import {
   lyingMissing,
   pairsForSuite,
@@ -118,14 +118,7 @@ describe('two mounts that lie', { skip: lyingMissing, concurrency: 3 }, () => {
         more: ['--renew-interval', '1', '--cluster-timeout', '6'],
         command: ['sh', '-c', 'cat "$1"; echo x >>"$2"; sleep 0.2', 'sh', '{}', `${ground.path}/x`],
       });
-      const started = (): boolean => {
-        try {
-          return statSync(join(ground.path, 'x')).size >= 8;
-        } catch {
-          return false;
-        }
-      };
-      await waitUntil(started, 'some items');
+      await waitUntil(() => linesIn(join(ground.path, 'x')).length >= 4, 'some items');
       pair.set(settings);
       const struckMs = performance.now();
       const ends = await Promise.all(running.map(({ ended }) => ended));

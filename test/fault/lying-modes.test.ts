@@ -19,6 +19,7 @@ import {
   type Pair,
 } from '../support/lying-mounts.ts';
 import { runToEnd, startRun } from '../support/shimmed-run.ts';
+import { linesIn, namesIn } from '../support/fs.ts';
 
 const ITEMS = 40;
 
@@ -26,13 +27,8 @@ const ITEMS = 40;
 const slowCommand = (ground: Ground): string[] => [
   ...['sh', '-c', 'echo x >>"$2"; sleep 0.2; cat "$1"', 'sh', '{}', `${ground.path}/x`],
 ];
-const hasBegun = (ground: Ground, items: number) => (): boolean => {
-  try {
-    return statSync(join(ground.path, 'x')).size >= 2 * items;
-  } catch {
-    return false;
-  }
-};
+const hasBegun = (ground: Ground, items: number) => (): boolean =>
+  linesIn(join(ground.path, 'x')).length >= items;
 
 const begin = (test: TestContext, pair: Pair, more: readonly string[]) => {
   const ground = makeGround(test, ITEMS);
@@ -54,13 +50,7 @@ const complete = async (
 };
 
 const untilBothAreInIt = (pair: Pair): Promise<void> =>
-  waitUntil(() => {
-    try {
-      return readdirSync(join(pair.backing, 'dir', 'views')).length > 0;
-    } catch {
-      return false;
-    }
-  }, 'a view');
+  waitUntil(() => namesIn(join(pair.backing, 'dir', 'views')).length > 0, 'a view');
 
 describe('modes of the lying file system', { skip: lyingMissing, concurrency: 2 }, () => {
   const pairOf = pairsForSuite();

@@ -16,6 +16,7 @@ import {
   treeCommand,
   type Execution,
 } from './cluster.ts';
+import { outcomesOf } from '../support/simulated.ts';
 
 const SEEDS = amount('FLOCKSTEP_SEEDS', 20, 1_000);
 const FIRST = Number(process.env['FLOCKSTEP_FIRST_SEED'] ?? 1);
@@ -82,7 +83,7 @@ test(`${SEEDS} seeds: every item is published exactly once under delays, stale a
         command: recorded(executions),
         clientOf: (rank) => rank % clients,
       });
-      const outcomes = (await Promise.all(masters.map(({ exit }) => exit))).map(outcomeOf);
+      const outcomes = await outcomesOf(masters);
       if (refusedAsStale(outcomes, world)) return;
       completed++;
       assertDone(outcomes);
@@ -123,7 +124,7 @@ test(`${SEEDS} seeds: one master is killed; the others go on without it and comp
         assertTokensGrow(executions);
       }
       const second = startMasters(world, size, { ...plan, options: { run: 'resumed' } });
-      const outcomes = (await Promise.all(second.map(({ exit }) => exit))).map(outcomeOf);
+      const outcomes = await outcomesOf(second);
       if (outcomes.some((outcome) => outcome.exitCode === 65)) return;
       assertDone(outcomes);
       assertTokensGrow(executions);

@@ -11,9 +11,10 @@ import {
   type LockRule,
   type SimulatedWorld,
 } from '../../src/sim/index.ts';
-import { runMaster } from '../../src/master/index.ts';
 import { GRANTED_TWICE } from '../support/lock-failures.ts';
-import { defaults, outcomeOf, startMasters, type Started } from './cluster.ts';
+import { outcomeOf, startMasters, type Started, startMaster } from './cluster.ts';
+import { overriding } from '../support/overriding.ts';
+import { putInputs, outcomesOf } from '../support/simulated.ts';
 
 const BREAK_MS = 2_500;
 const options = {
@@ -69,8 +70,7 @@ for (const [name, operations] of UNREADABLE)
   test(`a lost proof ends every master within its bound where the directory ${name}`, async () => {
     const faults = { locks, errors: failing(operations, 1) };
     await simulate({ seed: 31, clients: 2, faults }, async (world) => {
-      for (let index = 0; index < 40; index++)
-        world.files.put(`input/${index}`, Buffer.from(`item ${index}`));
+      putInputs(world, 40);
       const masters = startMasters(world, 2, {
         command: () => ({ durationMs: 1_000, stdout: 'x' }),
         options: { ...options, failFast: name === SILENT },
@@ -98,43 +98,18 @@ const withCreateOnce = (
   given: typeof options,
   createOnceOf: (ports: MasterPorts) => CreateOnce,
 ) => {
-  for (let index = 0; index < 40; index++)
-    world.files.put(`input/${index}`, Buffer.from(`item ${index}`));
+  putInputs(world, 40);
   const ends = [0, 1].map(async (rank) => {
-    const master = world.createMaster({
+    const { exit } = startMaster(world, {
       client: rank,
-      workers: 2,
       command: () => ({ durationMs: 1_000, stdout: 'x' }),
+      options: { rank, ...given },
+      around: (ports) => ({
+        ...ports,
+        directory: overriding(ports.directory, { createOnce: createOnceOf(ports) }),
+      }),
     });
-    const exit = await master.run((ports) => {
-      const { directory } = ports;
-      const changed: SharedDirectory = {
-        readFresh: (...words) => directory.readFresh(...words),
-        listFresh: (path) => directory.listFresh(path),
-        createRegister: (...words) => directory.createRegister(...words),
-        createTrail: (...words) => directory.createTrail(...words),
-        makeDirectory: (path) => directory.makeDirectory(path),
-        replace: (...words) => directory.replace(...words),
-        retire: (...words) => directory.retire(...words),
-        removeDirectory: (path) => directory.removeDirectory(path),
-        remove: (path) => directory.remove(path),
-        append: (...words) => directory.append(...words),
-        hostPath: (path) => directory.hostPath(path),
-        examine: (...words) => directory.examine(...words),
-        move: (...words) => directory.move(...words),
-        createOnce: createOnceOf(ports),
-      };
-      return runMaster(
-        { ...defaults, rank, ...given },
-        { ...ports, directory: changed },
-        {
-          drain: new AbortController().signal,
-          now: new AbortController().signal,
-          onEvent: () => undefined,
-        },
-      );
-    });
-    return { outcome: outcomeOf(exit), atMs: world.now };
+    return { outcome: outcomeOf(await exit), atMs: world.now };
   });
   return Promise.all(ends);
 };
@@ -181,14 +156,13 @@ for (const [name, operations] of [
   test(`P-98: a master whose ${name} fail ends alone, with the errno: 69`, async () => {
     const faults = { errors: failing(operations, 1) };
     await simulate({ seed: 41, clients: 2, faults }, async (world) => {
-      for (let index = 0; index < 40; index++)
-        world.files.put(`input/${index}`, Buffer.from(`item ${index}`));
+      putInputs(world, 40);
       const masters = startMasters(world, 2, {
         command: () => ({ durationMs: 1_000, stdout: 'x' }),
         // No renewal comes in between.
         options: { ...options, renewIntervalMs: 60_000 },
       });
-      const [root, peer] = (await Promise.all(masters.map(({ exit }) => exit))).map(outcomeOf);
+      const [root, peer] = await outcomesOf(masters);
       assert.deepEqual([peer?.exitCode, peer?.error?.code], [69, 'E_STORE']);
       assert.match(peer?.error?.message ?? '', /EIO .* 2\.\d s/);
       assert.equal(root?.exitCode, 0, root?.error?.message);
@@ -197,11 +171,10 @@ for (const [name, operations] of [
 
 test('the failure leaves its evidence and its cause, each once', async () => {
   await simulate({ seed: 32, clients: 2, faults: { locks } }, async (world) => {
-    for (let index = 0; index < 40; index++)
-      world.files.put(`input/${index}`, Buffer.from(`item ${index}`));
+    putInputs(world, 40);
     const command = () => ({ durationMs: 1_000, stdout: 'x' });
     const masters = startMasters(world, 2, { command, options });
-    const outcomes = (await Promise.all(masters.map(({ exit }) => exit))).map(outcomeOf);
+    const outcomes = await outcomesOf(masters);
     const [metrics] = masters.flatMap(({ events }) =>
       events.flatMap((event) => (event.kind === 'renewals' ? [event.metrics] : [])),
     );

@@ -6,7 +6,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { simulate, type ErrorRule, type FileOperation } from '../../src/sim/index.ts';
-import { outcomeOf, startMasters } from './cluster.ts';
+import { startMasters } from './cluster.ts';
+import { putInputs, outcomesOf } from '../support/simulated.ts';
 
 const ITEMS = 60;
 const MASTERS = 3;
@@ -90,8 +91,7 @@ const rulesOf = (
 /** Three masters, one of which leaves in between, so that there is a change of view. */
 const run = (errors: readonly ErrorRule[], seed: string) =>
   simulate({ seed, clients: MASTERS, faults: { errors } }, async (world) => {
-    for (let index = 0; index < ITEMS; index++)
-      world.files.put(`input/${index}`, Buffer.from(`item ${index}`));
+    putInputs(world, ITEMS);
     const masters = startMasters(world, MASTERS, {
       command: (input) => ({
         durationMs: 250,
@@ -109,7 +109,7 @@ const run = (errors: readonly ErrorRule[], seed: string) =>
     });
     await world.sleep(FROM_MS + 200);
     masters[2]?.leave.abort();
-    const outcomes = (await Promise.all(masters.map(({ exit }) => exit))).map(outcomeOf);
+    const outcomes = await outcomesOf(masters);
     const results = world.files.paths().filter((path) => path.startsWith('output/results/'));
     const texts = results
       .filter((path) => path.endsWith('.json'))

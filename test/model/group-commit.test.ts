@@ -4,7 +4,8 @@ import { test } from 'node:test';
 import type { MasterOptions } from '../../src/members/index.ts';
 import type { MasterPorts } from '../../src/ports/index.ts';
 import { simulate, type SimulatedCommand } from '../../src/sim/index.ts';
-import { outcomeOf, startMaster } from './cluster.ts';
+import { startMaster } from './cluster.ts';
+import { outcomesOf } from '../support/simulated.ts';
 
 const ITEMS = 600;
 
@@ -42,7 +43,7 @@ const count = (
         options: { ...common, rank, ...options },
       }),
     );
-    const [root] = (await Promise.all(started.map(({ exit }) => exit))).map(outcomeOf);
+    const [root] = await outcomesOf(started);
     const resting = started.filter(({ events }) => events.some(({ kind }) => kind === 'resting'));
     return { transactions, failed: root?.summary?.failed ?? 0, resting: resting.length };
   });

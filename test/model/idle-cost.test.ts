@@ -11,10 +11,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { paceFor } from '../../src/members/index.ts';
-import type { MasterPorts } from '../../src/ports/index.ts';
-import { runMaster } from '../../src/master/index.ts';
 import { simulate } from '../../src/sim/index.ts';
-import { defaults, outcomeOf } from './cluster.ts';
+import { outcomeOf, startMaster } from './cluster.ts';
 import { counting, noCounts, type Counts } from './counting.ts';
 
 const SIZES = [2, 8, 16];
@@ -33,34 +31,26 @@ const idleRates = async (size: number): Promise<(Counts | null)[]> =>
     const all = Array.from({ length: size }, noCounts);
     await Promise.all(
       all.map(async (counts, rank) => {
-        const master = world.createMaster({
+        const { exit } = startMaster(world, {
           client: rank,
           workers: 1,
           command: () => {
             startedBy = rank;
             return { durationMs: COMMAND_MS };
           },
+          options: {
+            ...{ size, rank, workers: 1, feedback: false, timeoutMs: 2 * COMMAND_MS },
+            ...{ renewIntervalMs: 0, memberTtlMs: MEMBER_TTL_MS },
+          },
+          around: (ports) => {
+            const isOn = (): boolean => {
+              const now = ports.clock.now();
+              return now >= SETTLE_MS && now < SETTLE_MS + WINDOW_MS;
+            };
+            return { ...ports, directory: counting(ports.directory, counts, isOn) };
+          },
         });
-        const exit = await master.run((ports: MasterPorts) => {
-          const isOn = (): boolean => {
-            const now = ports.clock.now();
-            return now >= SETTLE_MS && now < SETTLE_MS + WINDOW_MS;
-          };
-          return runMaster(
-            {
-              ...defaults,
-              ...{ size, rank, workers: 1, feedback: false, timeoutMs: 2 * COMMAND_MS },
-              ...{ renewIntervalMs: 0, memberTtlMs: MEMBER_TTL_MS },
-            },
-            { ...ports, directory: counting(ports.directory, counts, isOn) },
-            {
-              drain: new AbortController().signal,
-              now: new AbortController().signal,
-              onEvent: () => undefined,
-            },
-          );
-        });
-        assert.equal(outcomeOf(exit).exitCode, 0);
+        assert.equal(outcomeOf(await exit).exitCode, 0);
       }),
     );
     assert.notEqual(startedBy, null);

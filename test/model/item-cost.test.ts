@@ -7,11 +7,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { shardsFor } from '../../src/records/index.ts';
-import type { MasterPorts } from '../../src/ports/index.ts';
-import { runMaster } from '../../src/master/index.ts';
 import { simulate } from '../../src/sim/index.ts';
-import { defaults, outcomeOf } from './cluster.ts';
+import { outcomeOf, startMaster } from './cluster.ts';
 import { byKind, type Kinds } from './counting.ts';
+import { putInputs } from '../support/simulated.ts';
 
 const ITEMS_A_MASTER = 60;
 const COMMAND_MS = 200;
@@ -28,15 +27,14 @@ const costOf = async (size: number, feedback: boolean): Promise<Cost> =>
   simulate({ seed: 7, clients: size }, async (world) => {
     const items = size * ITEMS_A_MASTER;
     const first = feedback ? items / 3 : items;
-    for (let index = 0; index < first; index++)
-      world.files.put(`input/${index}`, Buffer.from(`item ${index}`));
+    putInputs(world, first);
     const kinds: Kinds = new Map();
     let ended = 0;
     // The middle of the job: the start and the end are not what an item costs.
     const isOn = (): boolean => ended >= items / 4 && ended < (3 * items) / 4;
     await Promise.all(
       Array.from({ length: size }, async (_, rank) => {
-        const master = world.createMaster({
+        const { exit } = startMaster(world, {
           client: rank,
           workers: 2,
           command: (input) => {
@@ -49,23 +47,13 @@ const costOf = async (size: number, feedback: boolean): Promise<Cost> =>
               ...(isParent ? { files } : {}),
             };
           },
+          options: {
+            ...{ size, rank, feedback, shards: shardsFor(size), renewIntervalMs: 0 },
+            memberTtlMs: 30_000,
+          },
+          around: (ports) => ({ ...ports, ...byKind(ports, kinds, isOn) }),
         });
-        const exit = await master.run((ports: MasterPorts) =>
-          runMaster(
-            {
-              ...defaults,
-              ...{ size, rank, feedback, shards: shardsFor(size), renewIntervalMs: 0 },
-              memberTtlMs: 30_000,
-            },
-            { ...ports, ...byKind(ports, kinds, isOn) },
-            {
-              drain: new AbortController().signal,
-              now: new AbortController().signal,
-              onEvent: () => undefined,
-            },
-          ),
-        );
-        const { exitCode, summary } = outcomeOf(exit);
+        const { exitCode, summary } = outcomeOf(await exit);
         assert.deepEqual([exitCode, summary?.done], [0, items]);
       }),
     );

@@ -5,10 +5,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { NO_FAULTS, OUTPUT_ROOT, simulate, type SimulatedWorld } from '../../src/sim/index.ts';
-import { runMaster } from '../../src/master/index.ts';
 import type { MasterOutcome } from '../../src/members/index.ts';
 import type { MasterPorts } from '../../src/ports/index.ts';
-import { defaults, outcomeOf, startMasters, treeCommand, type Started } from './cluster.ts';
+import { outcomeOf, startMasters, treeCommand, type Started, startMaster } from './cluster.ts';
+import { outcomesOf } from '../support/simulated.ts';
 
 const LATE_MS = 6_000;
 const TTL_MS = 20_000;
@@ -20,16 +20,13 @@ const OPTIONS = { memberTtlMs: TTL_MS, clusterTimeoutMs: 120_000, joinTimeoutMs:
 /** Two masters whose published contents show `LATE_MS` later on the other host, each time. */
 const startLate = (world: SimulatedWorld): Promise<MasterOutcome>[] =>
   [0, 1].map((rank) => {
-    const master = world.createMaster({ client: rank, workers: 1, command: treeCommand(DEPTH) });
-    const signal = new AbortController().signal;
-    const control = { drain: signal, now: signal, onEvent: () => undefined };
-    const exit = master.run((ports) =>
-      runMaster(
-        { ...defaults, ...OPTIONS, rank },
-        { ...ports, corpus: lateCorpus(world, ports) },
-        control,
-      ),
-    );
+    const { exit } = startMaster(world, {
+      client: rank,
+      workers: 1,
+      command: treeCommand(DEPTH),
+      options: { ...OPTIONS, rank },
+      around: (ports) => ({ ...ports, corpus: lateCorpus(world, ports) }),
+    });
     return exit.then(outcomeOf);
   });
 
@@ -83,7 +80,7 @@ test('a content that is gone fails its item in the end, and only that one', () =
       world.files.paths().find((path) => path.startsWith(`${OUTPUT_ROOT}/files/`)) ?? '';
     await world.until(() => output() !== '', 60_000, 'an output');
     world.files.removeNow(output());
-    const ends = (await Promise.all(masters.map(({ exit }) => exit))).map(outcomeOf);
+    const ends = await outcomesOf(masters);
     assert.deepEqual(
       ends.map(({ exitCode }) => exitCode),
       [1, 1],

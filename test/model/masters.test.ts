@@ -1,14 +1,15 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { simulate } from '../../src/sim/index.ts';
-import { outcomeOf, startMasters, treeCommand } from './cluster.ts';
+import { startMasters, treeCommand } from './cluster.ts';
+import { outcomesOf } from '../support/simulated.ts';
 
 test('a simulated cluster explores a tree to the end, whatever its size', async () => {
   for (const size of [1, 2, 3]) {
     await simulate({ seed: size, clients: size }, async (world) => {
       world.files.put('input/root', Buffer.from('1'));
       const masters = startMasters(world, size, { command: treeCommand(5) });
-      const outcomes = (await Promise.all(masters.map(({ exit }) => exit))).map(outcomeOf);
+      const outcomes = await outcomesOf(masters);
       for (const outcome of outcomes) {
         assert.equal(outcome.error, null);
         assert.equal(outcome.exitCode, 0);

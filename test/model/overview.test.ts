@@ -5,6 +5,7 @@ import { latestView } from '../../src/job/index.ts';
 import { readOverview, runMaster } from '../../src/master/index.ts';
 import { simulate } from '../../src/sim/index.ts';
 import { defaults, startMasters } from './cluster.ts';
+import { putInputs } from '../support/simulated.ts';
 
 const MASTERS = 3;
 const ITEMS = 80;
@@ -12,8 +13,7 @@ const TTL_MS = 30_000;
 
 test('an overview tells totals, rate and signs of life, and goes with its view', () =>
   simulate({ seed: 3, clients: MASTERS + 1 }, async (world) => {
-    for (let item = 0; item < ITEMS; item += 1)
-      world.files.put(`input/${item}`, Buffer.from(`item ${item}`));
+    putInputs(world, ITEMS);
     const masters = startMasters(world, MASTERS, {
       workers: 1,
       command: () => ({ durationMs: 2_000, stdout: 'output' }),

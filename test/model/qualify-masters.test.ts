@@ -21,6 +21,7 @@ import {
 } from '../../src/sim/index.ts';
 import { GRANTED_TWICE, LOCK_HANGS, ONE_LOCK_PER_CLIENT } from '../support/lock-failures.ts';
 import { outcomeOf, startMasters } from './cluster.ts';
+import { putInputs, outcomesOf } from '../support/simulated.ts';
 
 const defaults: QualificationOptions = {
   run: 'check',
@@ -215,15 +216,14 @@ test('late writes are measured and called late; the verdict on the lock stays', 
 
 test('in a directory with an unfinished job: a view of its own, and the job goes on', async () => {
   await simulate({ seed: 18, clients: 2 }, async (world) => {
-    for (let index = 0; index < 30; index++)
-      world.files.put(`input/${index}`, Buffer.from(`item ${index}`));
+    putInputs(world, 30);
     const command = () => ({ durationMs: 400, stdout: 'x' });
     const options = { feedback: false, run: 'job', renewIntervalMs: 300, memberTtlMs: 3_000 };
     const first = startMasters(world, 2, { command, options });
     const hasRenewed = () => first[0]?.events.some(({ kind }) => kind === 'renewed') === true;
     await world.until(hasRenewed, 20_000, 'the first run to renew');
     for (const { drain } of first) drain.abort();
-    const stopped = (await Promise.all(first.map(({ exit }) => exit))).map(outcomeOf);
+    const stopped = await outcomesOf(first);
     for (const { exitCode } of stopped) assert.equal(exitCode, 75);
     const done = stopped[0]?.summary?.done ?? 0;
     assert.ok(done > 0 && done < 30, `${done} done`);
@@ -237,7 +237,7 @@ test('in a directory with an unfinished job: a view of its own, and the job goes
     assert.deepEqual(auditOf(world).findings, []);
 
     const again = startMasters(world, 2, { command, options });
-    const finished = (await Promise.all(again.map(({ exit }) => exit))).map(outcomeOf);
+    const finished = await outcomesOf(again);
     for (const { exitCode, summary, error } of finished) {
       assert.deepEqual([exitCode, error], [0, null]);
       assert.deepEqual([summary?.epoch, summary?.view, summary?.done], [epoch, 3, 30]);

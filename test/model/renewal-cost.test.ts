@@ -23,6 +23,7 @@ import { PHASE_NAMES } from '../../src/proof/index.ts';
 import { runMaster } from '../../src/master/index.ts';
 import { simulate } from '../../src/sim/index.ts';
 import { defaults, outcomeOf } from './cluster.ts';
+import { putInputs } from '../support/simulated.ts';
 
 const KINDS = [
   'registerWrites',
@@ -140,8 +141,7 @@ class Counter {
 /** Counts of each rank over generation 2 of a job whose commands only sleep. */
 const generationOf = async (size: number): Promise<Counts[]> =>
   simulate({ seed: 11, clients: size }, async (world) => {
-    for (let index = 0; index < 2 * size; index++)
-      world.files.put(`input/${index}`, Buffer.from(`item ${index}`));
+    putInputs(world, 2 * size);
     const counters = Array.from({ length: size }, () => new Counter());
     const ends = counters.map(async (counter, rank) => {
       const master = world.createMaster({

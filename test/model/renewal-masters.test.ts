@@ -14,6 +14,7 @@ import { verifyEvidence } from '../../src/proof/index.ts';
 import { auditDirectory } from '../../src/job/index.ts';
 import { GRANTED_TWICE, LOCK_HANGS } from '../support/lock-failures.ts';
 import { outcomeOf, startMasters, type Started } from './cluster.ts';
+import { putInputs, outcomesOf } from '../support/simulated.ts';
 
 /** `count` items of `durationMs`; nothing is produced. */
 const slow =
@@ -34,10 +35,9 @@ const TIMEOUT_MS = 1_000;
 
 test('the proof is renewed while commands run; every master counts the same generations', async () => {
   await simulate({ seed: 5, clients: 3 }, async (world) => {
-    for (let index = 0; index < 12; index++)
-      world.files.put(`input/${index}`, Buffer.from(`item ${index}`));
+    putInputs(world, 12);
     const masters = startMasters(world, 3, { command: slow(1_000), options });
-    const outcomes = (await Promise.all(masters.map(({ exit }) => exit))).map(outcomeOf);
+    const outcomes = await outcomesOf(masters);
     for (const outcome of outcomes) assert.deepEqual([outcome.exitCode, outcome.error], [0, null]);
     const metrics = masters.map(metricsOf);
     const generation = Number(metrics[0]?.generation);
@@ -56,8 +56,7 @@ test('the proof is renewed while commands run; every master counts the same gene
 
 test('a change of view: told once all the same, earlier views apart', async () => {
   await simulate({ seed: 9, clients: 3 }, async (world) => {
-    for (let index = 0; index < 30; index++)
-      world.files.put(`input/${index}`, Buffer.from(`item ${index}`));
+    putInputs(world, 30);
     const masters = startMasters(world, 3, { command: slow(1_000), options });
     await world.sleep(4_000);
     masters[2]?.master.kill();
@@ -97,8 +96,7 @@ const oldManifest = (epoch: string): Uint8Array => {
 
 test('C6: a job that was stopped goes on with other options, whatever an old manifest says', async () => {
   await simulate({ seed: 10, clients: 2 }, async (world) => {
-    for (let index = 0; index < 30; index++)
-      world.files.put(`input/${index}`, Buffer.from(`item ${index}`));
+    putInputs(world, 30);
     const run = async (change: object, generations: number): Promise<[string, number]> => {
       const masters = startMasters(world, 2, {
         command: slow(600),
@@ -110,7 +108,7 @@ test('C6: a job that was stopped goes on with other options, whatever an old man
         );
       await world.until(isReached, 30_000, `${generations} renewals`);
       for (const { drain } of masters) drain.abort();
-      const [outcome] = (await Promise.all(masters.map(({ exit }) => exit))).map(outcomeOf);
+      const [outcome] = await outcomesOf(masters);
       assert.deepEqual([outcome?.exitCode, outcome?.error?.code], [75, 'E_INTERRUPTED']);
       return [
         outcome?.summary?.epoch ?? '',
@@ -137,8 +135,7 @@ test('one client has nothing to renew', async () => {
     for (let index = 0; index < 4; index++)
       world.files.put(`input/${index}`, Buffer.from(`${index}`));
     const masters = startMasters(world, 2, { command: slow(800), options, clientOf: () => 0 });
-    for (const outcome of (await Promise.all(masters.map(({ exit }) => exit))).map(outcomeOf))
-      assert.equal(outcome.exitCode, 0);
+    for (const outcome of await outcomesOf(masters)) assert.equal(outcome.exitCode, 0);
     for (const { events } of masters)
       assert.ok(events.every(({ kind }) => kind !== 'renewed' && kind !== 'renewals'));
   });
@@ -160,10 +157,9 @@ for (const [name, mode, text] of FAULTS) {
     // Only the lock that the proof is about; the ledger's short locks stay honest.
     const locks = [{ mode, path: 'epochs/', fromMs: breakAtMs }];
     await simulate({ seed: 7, clients: 2, faults: { locks } }, async (world) => {
-      for (let index = 0; index < 40; index++)
-        world.files.put(`input/${index}`, Buffer.from(`item ${index}`));
+      putInputs(world, 40);
       const masters = startMasters(world, 2, { command: slow(1_000), options });
-      const outcomes = (await Promise.all(masters.map(({ exit }) => exit))).map(outcomeOf);
+      const outcomes = await outcomesOf(masters);
       const endedAtMs = world.now;
       for (const outcome of outcomes) {
         assert.equal(outcome.exitCode, 70);
@@ -184,8 +180,7 @@ for (const [name, mode, text] of FAULTS) {
 
 test('a generation that nobody had a part in leaves evidence too', async () => {
   await simulate({ seed: 8, clients: 2 }, async (world) => {
-    for (let index = 0; index < 40; index++)
-      world.files.put(`input/${index}`, Buffer.from(`item ${index}`));
+    putInputs(world, 40);
     // Where members may change, the view would be suspended and the lock proved in another one.
     const fast = { ...options, failFast: true };
     const [root, peer] = startMasters(world, 2, { command: slow(1_000), options: fast });

@@ -3,7 +3,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Trace, simulate, type SimulatedWorld, type WorldOptions } from '../../src/sim/index.ts';
 import type { MasterPorts } from '../../src/ports/index.ts';
-import { outcomeOf, startMasters, treeCommand } from './cluster.ts';
+import { startMasters, treeCommand } from './cluster.ts';
+import { outcomesOf } from '../support/simulated.ts';
 
 interface Run {
   readonly trace: string;
@@ -17,7 +18,7 @@ const explore = (options: WorldOptions): Promise<Run> =>
   simulate({ clients: 2, keepTrace: true, ...options }, async (world) => {
     world.files.put('input/root', Buffer.from('1'));
     const masters = startMasters(world, 2, { command: treeCommand(3) });
-    const outcomes = (await Promise.all(masters.map(({ exit }) => exit))).map(outcomeOf);
+    const outcomes = await outcomesOf(masters);
     const exits = outcomes.map(({ exitCode }) => exitCode);
     return { ...evidence(world), exits };
   });

@@ -3,7 +3,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { simulate, type FaultPlan } from '../../src/sim/index.ts';
 import type { MasterOutcome } from '../../src/members/index.ts';
-import { outcomeOf, startMasters } from './cluster.ts';
+import { startMasters } from './cluster.ts';
+import { outcomesOf } from '../support/simulated.ts';
 
 const SLOW: readonly (readonly [string, Partial<FaultPlan>])[] = [
   ['each file call takes 0.3 s', { latencyMs: { min: 250, max: 350 } }],
@@ -27,7 +28,7 @@ const run = (faults: Partial<FaultPlan>, clusterTimeoutMs: number): Promise<Mast
       command: () => ({ stdout: 'x', durationMs: 5 }),
       options: { clusterTimeoutMs, memberTtlMs: 30_000, joinTimeoutMs: 60_000, feedback: false },
     });
-    return (await Promise.all(masters.map(({ exit }) => exit))).map(outcomeOf);
+    return await outcomesOf(masters);
   });
 
 for (const [name, faults] of SLOW)

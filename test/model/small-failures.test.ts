@@ -4,6 +4,7 @@ import { test } from 'node:test';
 import type { MasterOptions } from '../../src/members/index.ts';
 import { simulate, type SimulatedCommand, type SimulatedWorld } from '../../src/sim/index.ts';
 import { outcomeOf, startMaster, type Started } from './cluster.ts';
+import { outcomesOf } from '../support/simulated.ts';
 
 const OPTIONS: Partial<MasterOptions> = {
   feedback: false,
@@ -156,7 +157,7 @@ test('C2: a host without the program makes no item fail, and its master says so 
     const stage = new Stage(world, innocents);
     const options = { size: 3, maxAttempts: 2 };
     for (const rank of [0, 1, 2]) stage.start({ ...options, rank }, rank === 1 ? missing : patient);
-    const outcomes = (await Promise.all(stage.masters.map(({ exit }) => exit))).map(outcomeOf);
+    const outcomes = await outcomesOf(stage.masters);
     assert.deepEqual(
       outcomes.map(({ exitCode, summary }) => [exitCode, summary?.done]),
       outcomes.map(() => [0, innocents.length]),
@@ -179,7 +180,7 @@ test('C2: where every host is without the program the items fail, and nobody wai
   simulate({ seed: 'C2 all', clients: 3 }, async (world) => {
     const stage = new Stage(world, innocents);
     for (const rank of [0, 1, 2]) stage.start({ size: 3, maxAttempts: 3, rank }, missing);
-    const outcomes = (await Promise.all(stage.masters.map(({ exit }) => exit))).map(outcomeOf);
+    const outcomes = await outcomesOf(stage.masters);
     for (const { exitCode, summary } of outcomes)
       assert.deepEqual([exitCode, summary?.failed], [1, innocents.length]);
     assert.equal(stage.executions.length, 3 * innocents.length);
@@ -194,7 +195,7 @@ test('C2: an item that fails waits for a busy master no longer than a while', ()
         ? { stdout: 'done', durationMs: 300_000 }
         : { exitStatus: 3, durationMs: 5 };
     for (const rank of [0, 1]) stage.start({ size: 2, maxAttempts: 3, rank }, command, 1);
-    const outcomes = (await Promise.all(stage.masters.map(({ exit }) => exit))).map(outcomeOf);
+    const outcomes = await outcomesOf(stage.masters);
     assert.deepEqual([outcomes[0]?.summary?.done, outcomes[0]?.summary?.failed], [1, 1]);
     const bad = stage.of('bad');
     const [long] = stage.of('long');
@@ -208,7 +209,7 @@ test('C2: --max-failures stops the job, which can be resumed', () =>
     const options = { size: 2, maxAttempts: 1 };
     const limited = { ...options, maxFailures: { percent: 50 } };
     for (const rank of [0, 1]) stage.start({ ...limited, rank }, missing, 1);
-    const stopped = (await Promise.all(stage.masters.map(({ exit }) => exit))).map(outcomeOf);
+    const stopped = await outcomesOf(stage.masters);
     for (const { exitCode, error } of stopped) {
       assert.deepEqual([exitCode, error?.code], [75, 'E_FAILURES']);
       assert.match(error?.message ?? '', /exit status 127: program: not found/);
@@ -218,8 +219,6 @@ test('C2: --max-failures stops the job, which can be resumed', () =>
     const again = [0, 1].map((rank) =>
       stage.start({ ...limited, run: 'again', retryFailed: true, rank }, patient),
     );
-    for (const { exitCode, summary } of (await Promise.all(again.map(({ exit }) => exit))).map(
-      outcomeOf,
-    ))
+    for (const { exitCode, summary } of await outcomesOf(again))
       assert.deepEqual([exitCode, summary?.done], [0, innocents.length]);
   }));

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { test, type TestContext } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { master } from './bad-input-helpers.ts';
-import { makeGround, waitUntil, type Ground, type Running } from './cli-helpers.ts';
+import { makeGround, waitUntil, type Ground, type Running, begun } from './cli-helpers.ts';
 import { publishedResults } from './targets/support.ts';
 import { signalEach, withDescendants } from '../support/processes.ts';
 
@@ -23,9 +23,6 @@ const startMasters = (context: TestContext, ground: Ground, size: number): Runni
       more: ['--create', '--member-ttl', String(TTL_S)],
     }),
   );
-
-const begun = (ground: Ground): number =>
-  ground.executions().filter((line) => line.startsWith('begin')).length;
 
 const assertDone = async (running: readonly Running[], ground: Ground): Promise<void> => {
   for (const { status, stderr } of await Promise.all(running.map(({ ended }) => ended)))

@@ -15,12 +15,9 @@ import {
   masters,
   visibleResults,
 } from './bad-input-helpers.ts';
-import { makeGround, reportIn, waitUntil, type Ground } from './cli-helpers.ts';
+import { makeGround, reportIn, waitUntil, type Ground, begun } from './cli-helpers.ts';
 import { isLong } from '../support/long.ts';
 import { isRunning } from '../support/processes.ts';
-
-const begun = (ground: Ground): number =>
-  ground.executions().filter((line) => line.startsWith('begin')).length;
 
 const patient = (ground: Ground): { command: string[] } => ({ command: [ground.patient, '{}'] });
 

@@ -77,6 +77,10 @@ const onHost = (name: string): readonly string[] => [
   ...[`echo ${name} >/proc/sys/kernel/hostname && exec "$@"`, 'sh'],
 ];
 
+/** How many patient commands have begun. */
+export const begun = (ground: Ground): number =>
+  ground.executions().filter((line) => line.startsWith('begin')).length;
+
 export const flockstep = (
   context: TestContext,
   words: readonly string[],

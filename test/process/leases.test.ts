@@ -18,6 +18,7 @@ import {
   type Ended,
   type Ground,
   type Running,
+  begun,
 } from './cli-helpers.ts';
 
 const directoryOf = ({ path }: Ground): string => join(path, 'dir');
@@ -37,9 +38,6 @@ const recordIn = (ended: Ended): Leases => {
   assert.ok(isLeases(record), ended.stdout);
   return record;
 };
-
-const begun = (ground: Ground): number =>
-  ground.executions().filter((line) => line.startsWith('begin')).length;
 
 /** Kills every master of a run, and the run. */
 const killAll = async (running: Running, masters: number): Promise<void> => {

@@ -1,9 +1,9 @@
 /** Items that outlast their master: checkpoints, attempt numbers, and an end to requeueing. */
 import assert from 'node:assert/strict';
-import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { flockstep, makeGround, reportIn, waitUntil } from './cli-helpers.ts';
+import { linesIn } from '../support/fs.ts';
 
 /** Takes longer to save than a command has by default. */
 const SAVES = `trap 'sleep 3; echo saved >>log; exit 0' TERM
@@ -11,9 +11,7 @@ echo "attempt $FLOCKSTEP_ATTEMPT" >>log; [ -e go ] && exit; sleep 120 & wait`;
 
 const job = (t: TestContext) => {
   const { path: cwd, allow } = makeGround(t, 0);
-  const path = join(cwd, 'log');
-  const log = (): string[] =>
-    existsSync(path) ? readFileSync(path, 'utf8').split('\n').slice(0, -1) : [];
+  const log = (): string[] => linesIn(join(cwd, 'log'));
   const run = (...options: string[]) =>
     flockstep(t, ['run', '--json', ...options, '--', 'sh', '-c', SAVES, ':::', 'long'], { cwd });
   return { run, log, allow };

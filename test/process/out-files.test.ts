@@ -6,7 +6,7 @@ import { test, type TestContext } from 'node:test';
 import { readResults } from '../../src/index.ts';
 import { isLong } from '../support/long.ts';
 import { flockstep, makeGround, reportIn, type Ground } from './cli-helpers.ts';
-import { childrenOf } from '../support/processes.ts';
+import { procFile, withDescendants } from '../support/processes.ts';
 
 /** Runs `script` with the input as $1, and with {out} as its working directory. */
 const run = (t: TestContext, ground: Ground, options: readonly string[], script: string) =>
@@ -115,17 +115,9 @@ for (const results of ['files', 'table'])
     );
   });
 
-const familyOf = (pid: number): number[] => [pid, ...childrenOf(pid).flatMap(familyOf)];
-
 /** Zero if the process has ended. */
-const peakResidentBytes = (pid: number): number => {
-  try {
-    const status = fs.readFileSync(`/proc/${pid}/status`, 'utf8');
-    return 1024 * Number(/^VmHWM:\s*(\d+) kB$/m.exec(status)?.[1] ?? 0);
-  } catch {
-    return 0;
-  }
-};
+const peakResidentBytes = (pid: number): number =>
+  1024 * Number(/^VmHWM:\s*(\d+) kB$/m.exec(procFile(pid, 'status'))?.[1] ?? 0);
 
 test('a large output is linked into place in little memory, and no master is lost', async (t) => {
   const ground = makeGround(t, 4);
@@ -135,7 +127,10 @@ test('a large output is linked into place in little memory, and no master is los
   const running = run(t, ground, options, script);
   let peakBytes = 0;
   const timer = setInterval(() => {
-    peakBytes = Math.max(peakBytes, ...familyOf(running.child.pid ?? 0).map(peakResidentBytes));
+    peakBytes = Math.max(
+      peakBytes,
+      ...withDescendants(running.child.pid ?? 0).map(peakResidentBytes),
+    );
   }, 250);
   const ended = await running.ended.finally(() => clearInterval(timer));
   assert.equal(ended.status, 0, ended.stderr);

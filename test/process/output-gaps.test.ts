@@ -7,6 +7,7 @@ import { buildShim, shimMissing } from '../../src/testing/index.ts';
 import { isLong } from '../support/long.ts';
 import { flockstep, makeGround, masterOf, waitUntil } from './cli-helpers.ts';
 import type { Ground, Running } from './cli-helpers.ts';
+import { linesIn } from '../support/fs.ts';
 
 const PRINT_GAP = /^flockstep: warning: --print may have skipped .*`flockstep (results .*)`/m;
 const JOBLOG_GAP = /^flockstep: warning: --joblog may lack items/m;
@@ -27,11 +28,10 @@ const start = (t: TestContext, ground: Ground, words: readonly string[]): Runnin
   );
 
 /** The rows of the job log below its header, as columns. */
-const logged = (ground: Ground): string[][] => {
-  const path = join(ground.path, 'log');
-  const lines = existsSync(path) ? readFileSync(path, 'utf8').split('\n').slice(1, -1) : [];
-  return lines.map((line) => line.split('\t'));
-};
+const logged = (ground: Ground): string[][] =>
+  linesIn(join(ground.path, 'log'))
+    .slice(1)
+    .map((line) => line.split('\t'));
 
 const startUntilHeld = async (
   t: TestContext,

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { flockstep, makeGround, reportIn, waitUntil } from './cli-helpers.ts';
+import { flockstep, makeGround, reportIn, waitUntil, begun } from './cli-helpers.ts';
 import { printedIn, recordsIn, runToEnd, runWords } from './job-files.ts';
 
 test('I3: another command is told, and runs what is left, what has changed, or all', async (t) => {
@@ -31,9 +31,8 @@ test('I3: --rerun all runs each item once, also when it is interrupted in betwee
   const ground = makeGround(t, 4);
   await runToEnd(t, ground, ['--', ground.quick, '{}']);
   const more = ['--rerun', 'all', '--workers', '1', '--', ground.patient, '{}'];
-  const begun = (): number => ground.executions().filter((line) => line.startsWith('begin')).length;
   const run = flockstep(t, runWords(ground, more));
-  await waitUntil(() => begun() === 1, 'the first one to be run again');
+  await waitUntil(() => begun(ground) === 1, 'the first one to be run again');
   run.child.kill('SIGTERM');
   await waitUntil(() => /stopping: finishing/.test(run.words()), 'the drain');
   ground.allow();

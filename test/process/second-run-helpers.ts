@@ -1,9 +1,10 @@
 /** A working directory in which a user runs one job several times. */
 import assert from 'node:assert/strict';
-import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { flockstep, makeGround, waitUntil, type Ended, type Running } from './cli-helpers.ts';
+import { linesIn } from '../support/fs.ts';
 
 /** Notes its argument, prints the file's content, and fails when that contains "bad". */
 const WORK = `#!/bin/sh
@@ -48,8 +49,7 @@ export class Project {
   }
 
   ran(): string[] {
-    const text = existsSync(this.at('ran')) ? readFileSync(this.at('ran'), 'utf8') : '';
-    return text.split('\n').slice(0, -1).toSorted();
+    return linesIn(this.at('ran')).toSorted();
   }
 
   /** `options` are separated by blanks. */

@@ -16,6 +16,7 @@ import {
   masterOf,
   waitUntil,
   type Ground,
+  begun,
 } from './cli-helpers.ts';
 
 const asUser = resolve(import.meta.dirname, '../support/as-user.js');
@@ -40,8 +41,7 @@ test('a job that runs, that is killed, and that ended by a failure', async (t) =
   const ground = makeGround(t, 3);
   const dir = join(ground.path, 'dir');
   const running = run(t, ground, ground.patient);
-  const begun = (): number => ground.executions().filter((line) => line.startsWith('begin')).length;
-  await waitUntil(() => begun() === 2, 'two items to run');
+  await waitUntil(() => begun(ground) === 2, 'two items to run');
   const live = await askUntil(
     () => statusOf(t, dir),
     ({ masters, items }) => items?.leased === 2 && masters.every(({ busy }) => busy === 1),

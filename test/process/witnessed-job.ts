@@ -3,12 +3,12 @@
  * so they do not depend on what the masters report.
  */
 import assert from 'node:assert/strict';
-import { existsSync, mkdirSync, readFileSync, readdirSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { cliArgv, publishedResults, start } from './targets/support.ts';
 import type { Ended, Started } from './targets/support.ts';
-import { temporaryDirectory } from '../support/fs.ts';
+import { temporaryDirectory, linesIn } from '../support/fs.ts';
 import { waitUntil } from '../support/wait.ts';
 
 export const TTL_S = 4;
@@ -70,14 +70,10 @@ export class WitnessedJob {
   }
 
   lines(): LogLine[] {
-    const text = existsSync(this.#log) ? readFileSync(this.#log, 'utf8') : '';
-    return text
-      .split('\n')
-      .slice(0, -1)
-      .map((line) => {
-        const [master = '', item = '', token = '', event = ''] = line.split(' ');
-        return { master, item, token: Number(token), event };
-      });
+    return linesIn(this.#log).map((line) => {
+      const [master = '', item = '', token = '', event = ''] = line.split(' ');
+      return { master, item, token: Number(token), event };
+    });
   }
 
   starts(name?: string): LogLine[] {
