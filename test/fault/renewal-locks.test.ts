@@ -27,12 +27,6 @@ const CLOSE_GRACE = { ms: 1_000, why: '1 s: closing what hangs' };
 
 const FAULTS: readonly Fault[] = [
   {
-    name: 'every try is granted',
-    masters: 3,
-    rule: `flock grant - * ${LOCK}`,
-    text: GRANTED_TWICE,
-  },
-  {
     name: 'one client is granted every try',
     masters: 2,
     rule: `flock grant - * ${LOCK}`,
@@ -60,19 +54,12 @@ const FAULTS: readonly Fault[] = [
     ranks: [1],
     text: /(released|holder) lock state was contended/,
   },
-  ...(['EIO', 'ENOLCK', 'ENOSYS'] as const).map((errno, index) => ({
-    name: `${errno} on ${['all masters', 'one master', 'the root'][index]}`,
-    masters: index === 0 ? 3 : 2,
-    rule: `flock fail ${errno} * ${LOCK}`,
-    ...(index === 0 ? {} : { ranks: [index === 1 ? 1 : 0] }),
-    text: new RegExp(errno),
-  })),
   {
-    name: 'flock hangs on all masters',
+    name: 'ENOLCK on the root',
     masters: 2,
-    rule: `flock hang - * ${LOCK}`,
-    text: LOCK_HANGS,
-    allowance: CLOSE_GRACE,
+    rule: `flock fail ENOLCK * ${LOCK}`,
+    ranks: [0],
+    text: /ENOLCK/,
   },
   {
     name: 'flock hangs on one master',

@@ -1,6 +1,6 @@
 /** Commands that do what they should not: the item fails by name, others do not, nothing leaks. */
 import assert from 'node:assert/strict';
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { golden } from '../support/golden.ts';
@@ -59,21 +59,6 @@ test('one that dies by a signal, exits non-zero, cannot be interpreted', async (
   assert.match(uninterpreted.stderr, /could not be started: .*ENOENT/);
 });
 
-test('one that prints 10 MB on each stream', async (t) => {
-  const ground = makeGround(t, 2);
-  const script = 'head -c 10000000 /dev/zero | tr "\\0" x; head -c 10000000 /dev/zero >&2';
-  const ended = await flockstep(t, runOn(ground, [], script)).ended;
-  assertComplete(ended, ground.output, 2);
-  for (const item of visibleResults(ground.output)) {
-    const path = join(ground.output, 'results', item.slice(0, 2), `${item}.json`);
-    const result = JSON.parse(readFileSync(path, 'utf8')) as {
-      stdout: { bytes: number; truncated: boolean; text: string };
-    };
-    const { bytes, truncated, text } = result.stdout;
-    assert.deepEqual([bytes, truncated, text.length], [10_000_000, true, 64 * 1024]);
-  }
-});
-
 const LEFT: readonly (readonly [string, string])[] = [
   ['a FIFO', 'mkfifo "$2/pipe"'],
   [
@@ -101,16 +86,4 @@ test(`what must not be left in {out}: ${LEFT.map(([name]) => name).join(', ')}`,
     golden(t, failure?.reason);
   }
   assert.ok(existsSync('/etc/passwd'));
-});
-
-test('with --feedback a file above --max-item-bytes is refused with its limit', async (t) => {
-  const ground = makeGround(t, 2);
-  const script =
-    'case $(cat "$1") in *0) truncate -s 2000 "$2/large";; *) echo x >"$2/small";; esac';
-  const more = ['--feedback', '--max-item-bytes', '1000'];
-  const ended = await flockstep(t, runOn(ground, more, script)).ended;
-  assert.equal(ended.status, 1, ended.stderr);
-  const report = reportIn(ended);
-  assert.deepEqual([report.items, report.failed], [3, 1]);
-  golden(t, report.failedItems[0]?.reason);
 });

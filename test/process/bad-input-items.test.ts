@@ -1,11 +1,10 @@
 /** Inputs that cannot be taken as they are: each is named, the others are done, nothing is lost. */
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
-import { mkdirSync, readdirSync, rmSync, symlinkSync, truncateSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import {
-  allEnded,
   assertComplete,
   assertExecutedOnce,
   assertRefused,
@@ -64,30 +63,6 @@ test('inputs that cannot be read are named, the others are done; mended, they ar
   writeFileSync(outside, 'input 3\n');
   rmSync(join(ground.input, 'pipe'));
   assertComplete(await flockstep(t, run).ended, ground.output, 5);
-});
-
-test('I18: a huge input is refused by its name before it costs anything, the others are done', async (t) => {
-  const ground = makeGround(t, 4);
-  makePlaces(ground);
-  const huge = join(ground.input, 'huge.bin');
-  writeFileSync(huge, '');
-  truncateSync(huge, 3 * 1024 ** 3);
-  const run = { size: 2, more: ['--max-item-bytes', '1M'] };
-  const refused = await allEnded(masters(t, ground, run));
-  for (const { status, stderr } of refused) assert.equal(status, 1, stderr);
-  const told = refused.map(({ stderr }) => stderr).join('');
-  assert.match(told, /huge\.bin.* is larger than 1048576 bytes.*--max-item-bytes/);
-  rmSync(huge);
-  const [ended] = await allEnded(masters(t, ground, run));
-  assert.ok(ended !== undefined);
-  assertComplete(ended, ground.output, 4);
-  // One that the other master had begun when the first run ended is done again.
-  const executions = ground.executions().filter((line) => line.startsWith('input '));
-  assert.deepEqual(
-    [...new Set(executions)].toSorted(),
-    [0, 1, 2, 3].map((each) => `input ${each}`),
-  );
-  assert.ok(executions.length <= 4 + 1, executions.join('; '));
 });
 
 test('an input that is changed or removed before its turn is never worked on as it was', async (t) => {

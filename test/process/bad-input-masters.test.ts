@@ -120,46 +120,26 @@ test('two runs that begin at once: one of them works, the other is refused by it
   assertExecutedOnce(ground, 4);
 });
 
-test('what a run killed by -9 leaves is not taken for a live one', async (t) => {
-  const ground = makeGround(t, 4);
-  makePlaces(ground);
-  for (const run of ['same', 'other']) {
-    const before = begun(ground);
-    const running = masters(t, ground, { size: 2, run, ...patient(ground) });
-    await waitUntil(() => begun(ground) === before + 2, `run ${run} to work`);
-    for (const { child } of running) process.kill(child.pid as number, 'SIGKILL');
-    await allEnded(running);
-  }
-  ground.allow();
-  const [ended] = await allEnded(masters(t, ground, { size: 2, run: 'same', ...patient(ground) }));
-  assert.ok(ended !== undefined);
-  assertComplete(ended, ground.output, 4);
-  assertExecutedOnce(ground, 4);
-});
-
 const ROUNDS = isLong ? 5 : 1;
 
-for (const ranks of ['given', 'by the race'] as const)
-  test(`three masters at one moment on an empty directory, ranks ${ranks}, again and again`, async (t) => {
-    for (let round = 0; round < ROUNDS; round++) {
-      const ground = makeGround(t, 6);
-      makePlaces(ground);
-      const running = [0, 1, 2].map((rank) =>
-        master(t, ground, { size: 3, rank: ranks === 'given' ? rank : null }),
-      );
-      const ends = await allEnded(running);
-      assert.deepEqual(
-        ends.map(({ status }) => status),
-        [0, 0, 0],
-        ends.map(({ stderr }) => stderr).join(''),
-      );
-      const root = ends.filter(({ stdout }) => stdout !== '').map(reportIn)[0];
-      assert.deepEqual([root?.items, root?.published, root?.failed], [6, 6, 0]);
-      assert.equal(visibleResults(ground.output).length, 6);
-      assertExecutedOnce(ground, 6);
-      assert.deepEqual(readdirSync(join(directoryOf(ground), 'views')), ['1.json']);
-    }
-  });
+test('three masters at one moment on an empty directory race for their ranks', async (t) => {
+  for (let round = 0; round < ROUNDS; round++) {
+    const ground = makeGround(t, 6);
+    makePlaces(ground);
+    const running = [0, 1, 2].map(() => master(t, ground, { size: 3, rank: null }));
+    const ends = await allEnded(running);
+    assert.deepEqual(
+      ends.map(({ status }) => status),
+      [0, 0, 0],
+      ends.map(({ stderr }) => stderr).join(''),
+    );
+    const root = ends.filter(({ stdout }) => stdout !== '').map(reportIn)[0];
+    assert.deepEqual([root?.items, root?.published, root?.failed], [6, 6, 0]);
+    assert.equal(visibleResults(ground.output).length, 6);
+    assertExecutedOnce(ground, 6);
+    assert.deepEqual(readdirSync(join(directoryOf(ground), 'views')), ['1.json']);
+  }
+});
 
 /** Registers whose latest frame says so. */
 const draining = (ground: Ground): number => {

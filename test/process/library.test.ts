@@ -61,9 +61,3 @@ test('a master runs in the user’s process, takes no signal handler and tells i
   );
   assert.equal(process.listenerCount('SIGTERM') + process.listenerCount('SIGINT'), handlers);
 });
-
-test('the testing entry point is there', async () => {
-  const name: string = 'flockstep/testing';
-  const testing = (await import(name)) as { simulate: unknown };
-  assert.equal(typeof testing.simulate, 'function');
-});

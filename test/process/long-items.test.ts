@@ -39,6 +39,7 @@ test('P-169: an item that outlasts whole allocations saves in time, then fails w
   const first = reportIn(await run(...options).ended);
   assert.ok(performance.now() - beganMs < 19_000, 'TERM came early enough');
   assert.deepEqual([first.exitCode, first.failed], [75, 0]);
+  assert.match(first.error?.message ?? '', /--max-time 19s/);
   const second = reportIn(await run(...options).ended);
   assert.deepEqual([second.failed, second.remaining], [1, 0]);
   assert.match(

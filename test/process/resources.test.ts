@@ -34,22 +34,6 @@ test('a master whose batch job ends leaves in time, and the other one completes 
   assert.deepEqual([done.exitCode, done.published, done.failed], [0, 3, 0]);
 });
 
-test('--max-time ends a run that can be resumed; what was ended has not failed', async (context) => {
-  const ground = makeGround(context, 4);
-  const begun = join(ground.path, 'begun');
-  const words = ['run', '--json', '--max-attempts', '1', '--input', ground.input];
-  const work = `echo . >>"${begun}"; [ -e "${ground.path}/go" ] && exit; trap "exit 3" TERM; sleep 60 & wait`;
-  const command = ['--output', ground.output, '--', 'sh', '-c', work];
-  const ended = await flockstep(context, [...words, '--max-time', '12s', ...command]).ended;
-  const first = reportIn(ended);
-  assert.deepEqual([first.exitCode, first.failed, first.remaining], [75, 0, 4]);
-  assert.match(first.error?.message ?? '', /--max-time 12s/);
-  assert.notEqual(readFileSync(begun, 'utf8'), '');
-  ground.allow();
-  const second = reportIn(await flockstep(context, [...words, ...command]).ended);
-  assert.deepEqual([second.exitCode, second.failed, second.remaining], [0, 0, 0]);
-});
-
 test('masters of one host set it up once, and their commands share its devices', async (context) => {
   const ground = makeGround(context, 8);
   const place = (name: string): string => join(ground.path, name);

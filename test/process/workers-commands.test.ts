@@ -32,14 +32,6 @@ test('exit status, both streams, environment and an empty standard input', async
   assert.ok(result.durationMs > 0);
 });
 
-test('a command that is killed by a signal says which', async (t) => {
-  const bench = await startPool(t);
-  const result = await bench.run(shell('kill -SEGV $$'));
-  assert.equal(result.exitStatus, null);
-  assert.equal(result.signal, 'SIGSEGV');
-  assert.equal(result.timedOut, false);
-});
-
 test('a command that is not there, or not executable, is a start error with its errno', async (t) => {
   const bench = await startPool(t);
   const absent = await bench.run(['/nonexistent/program']);

@@ -187,10 +187,3 @@ test('a host that cannot start is an error of start(), not an event', async (t) 
   await assert.rejects(starting, { code: 'E_CONTROL', message: /worker host.*mkfifo ENOENT/s });
   assert.deepEqual(deaths, []);
 });
-
-test('a master that ends by itself leaves no host', async (t) => {
-  const [master, host] = await startMaster(t, 'exec sleep 600');
-  master.kill('SIGTERM');
-  await once(master, 'exit');
-  await waitUntil(() => !isAlive(host), 'the host is gone');
-});

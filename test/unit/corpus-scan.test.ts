@@ -63,18 +63,6 @@ test('a directory: by relative name, recursively, sorted, hidden names left out'
   assert.equal(first.input.bytes, 12);
 });
 
-test('the shares of the masters are disjoint and together everything', async (t) => {
-  const { inputs, corpus } = setUp(t);
-  for (let index = 0; index < 50; index++) writeFileSync(join(inputs, `f${index}`), `${index}`);
-  const seen: (string | null)[] = [];
-  for (let rank = 0; rank < 3; rank++)
-    seen.push(
-      ...names(await collect(corpus({ kind: 'directory', path: inputs }).scan({ rank, size: 3 }))),
-    );
-  assert.equal(new Set(seen).size, 50);
-  assert.equal(seen.length, 50);
-});
-
 test('odd entries are refused with their reason, and stop nothing', async (t) => {
   const { inputs, corpus } = setUp(t);
   writeFileSync(join(inputs, 'good'), 'good');

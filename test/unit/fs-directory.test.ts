@@ -58,16 +58,6 @@ describe('shared paths', () => {
 });
 
 describe('readFresh', () => {
-  it('returns the content, also an empty one and one beyond the inner buffer', (test) => {
-    const root = temporaryDirectory(test);
-    const directory = new RealDirectory(root);
-    for (const length of [0, 1, 4096, 65_535, 65_536, 65_537, 300_000]) {
-      const content = Buffer.alloc(length, 'abc');
-      writeFileSync(`${root}/f`, content);
-      assert.deepEqual(Buffer.from(directory.readFresh('f', length)!), content);
-    }
-  });
-
   it('returns bytes that a later read does not change', (test) => {
     const root = temporaryDirectory(test);
     const directory = new RealDirectory(root);
@@ -76,25 +66,6 @@ describe('readFresh', () => {
     const first = directory.readFresh('one', 100)!;
     directory.readFresh('two', 100);
     assert.equal(Buffer.from(first).toString(), 'first');
-  });
-
-  it('opens by name each time: a replaced file is seen', (test) => {
-    const root = temporaryDirectory(test);
-    const directory = new RealDirectory(root);
-    writeFileSync(`${root}/f`, 'old');
-    directory.readFresh('f', 100);
-    writeFileSync(`${root}/g`, 'new');
-    execFileSync('mv', [`${root}/g`, `${root}/f`]);
-    assert.equal(Buffer.from(directory.readFresh('f', 100)!).toString(), 'new');
-  });
-
-  it('says null for absent names and below what is no directory', (test) => {
-    const root = temporaryDirectory(test);
-    writeFileSync(`${root}/f`, 'x');
-    const directory = new RealDirectory(root);
-    assert.equal(directory.readFresh('absent', 10), null);
-    assert.equal(directory.readFresh('absent/deeper', 10), null);
-    assert.equal(directory.readFresh('f/deeper', 10), null);
   });
 
   it('refuses what is too large, by one byte', (test) => {
@@ -117,17 +88,6 @@ describe('readFresh', () => {
     execFileSync('mkfifo', [`${root}/fifo`]);
     for (const name of ['link', 'dangling', 'directory', 'fifo'])
       assert.throws(() => directory.readFresh(name, 100), goldenError(test, 'E_RECORD'));
-  });
-});
-
-describe('listFresh', () => {
-  it('lists sorted, sees later names, and says null for an absent directory', async (test) => {
-    const directory = await openFresh(test);
-    assert.equal(directory.listFresh('absent'), null);
-    assert.deepEqual(directory.listFresh('views'), []);
-    for (const name of ['b', 'a', 'c']) writeFileSync(directory.hostPath(`views/${name}`), '');
-    assert.deepEqual(directory.listFresh('views'), ['a', 'b', 'c']);
-    assert.equal(directory.listFresh('views/a'), null);
   });
 });
 

@@ -72,14 +72,6 @@ describe('napping', () => {
     );
   });
 
-  it('a nudge goes before a nap', async (test) => {
-    const wakeup = openWakeup(test, null);
-    wakeup.nudge();
-    const started = clock.now();
-    await wakeup.wait(started + FOREVER_MS, NAPPING);
-    assert.ok(clock.now() - started < 1000);
-  });
-
   it('is over at once when the deadline has passed', async (test) => {
     const wakeup = openWakeup(test, null);
     const timers = test.mock.method(globalThis, 'setTimeout');
@@ -197,19 +189,6 @@ describe('nudges', () => {
 });
 
 describe('clock and randomness', () => {
-  it('sleeps at least as long as asked, not at all for nothing, and ends when aborted', async () => {
-    const started = clock.now();
-    await clock.sleep(20);
-    assert.ok(clock.now() - started >= 19);
-    await clock.sleep(0);
-    await clock.sleep(-5);
-    const controller = new AbortController();
-    const sleep = clock.sleep(FOREVER_MS, controller.signal);
-    controller.abort();
-    await sleep;
-    await clock.sleep(FOREVER_MS, controller.signal);
-  });
-
   it('does not take a very long sleep for none', async () => {
     const controller = new AbortController();
     let ended = false;

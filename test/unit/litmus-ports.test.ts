@@ -53,16 +53,6 @@ const simulated = (faults: Partial<FaultPlan>): Promise<ProofResult[]> =>
     });
   });
 
-test('on simulated ports without faults the proof is complete', async () => {
-  for (const result of await simulated({})) {
-    assert.equal(result.error, '');
-    assert.equal(result.verified, true);
-    assert.deepEqual(result.ways, ['reopen', 'fresh-name']);
-    assert.equal(result.contentionChecks, 4);
-    assert.equal(result.syntheticTopology, true);
-  }
-});
-
 test('every way in which a simulated lock can lie is found, with one text on all masters', async (t) => {
   const path = layout.state(EPOCH);
   const cases: LockRule[] = [

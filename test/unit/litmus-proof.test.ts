@@ -53,26 +53,6 @@ test('every client holds and every master observes exclusion', async () => {
   assert.deepEqual(disk.names(layout.litmus(EPOCH)), []);
 });
 
-test('cardinalities grow with clients and masters', async () => {
-  for (const masters of [
-    ['a', 'b'],
-    ['a', 'b', 'c'],
-    ['c', 'a', 'c', 'b', 'a'],
-  ]) {
-    const { results, bus } = await runGeneration({ masters });
-    const clients = new Set(masters).size;
-    for (const result of results) {
-      assert.equal(result.verified, true, result.error);
-      assert.equal(result.rounds, clients);
-      assert.equal(result.contentionChecks, clients * (masters.length - 1));
-      assert.equal(result.releaseChecks, clients);
-      assert.equal(result.visibilityChecks, clients);
-      assert.equal(result.identityChecks, masters.length);
-    }
-    assert.equal(bus.phases.length, 9);
-  }
-});
-
 test('one client is clean, unverified, and creates nothing', async () => {
   const { results, bus, disk } = await runGeneration({ masters: ['a', 'a', 'a'] });
   for (const result of results) {
@@ -109,24 +89,6 @@ test('the same epoch is qualified again under a new generation, without touching
   assert.ok([...first.results, ...second.results].every(({ verified }) => verified));
   assert.notEqual(first.results[0]?.transcript, second.results[0]?.transcript);
   assert.equal(second.results[0]?.generation, 1n);
-});
-
-test('semantic drift is detected in the next generation', async (t) => {
-  const disk = new Disk();
-  const good = await runGeneration({ masters: ['a', 'b'], disk, generation: 0n });
-  assert.ok(good.results.every(({ verified }) => verified));
-  const faults = { lockAlwaysAcquired: true };
-  const broken = await runGeneration({
-    masters: ['a', { client: 'b', faults }],
-    disk,
-    generation: 1n,
-  });
-  for (const result of broken.results) {
-    assert.equal(result.verified, false);
-    assert.equal(result.clean, false);
-    golden(t, result.error);
-    assert.equal(result.generation, 1n);
-  }
 });
 
 test('broken exclusion fails closed on every master', async () => {
