@@ -22,6 +22,7 @@ import { type Call, type Reply, isPayloadStatistics, layout } from '../../src/re
 import { ListingMail } from '../support/listing-mail.ts';
 import type { CallsPlan, Question } from './calls-master.ts';
 import { makeGround, type Ground } from './cli-helpers.ts';
+import { waitUntil } from '../support/wait.ts';
 
 const program = resolve(import.meta.dirname, 'calls-master.js');
 
@@ -267,7 +268,7 @@ test('a peer that is killed in the middle: unknown', async (context) => {
   const [caller, victim] = run.masters;
   result(await caller.call(1, 'echo', { text: 'alive' }));
   const hanging = caller.call(1, 'hang');
-  while (!run.marks().includes('hang')) await new Promise((wake) => setTimeout(wake, 20));
+  await waitUntil(() => run.marks().includes('hang'), 'the call');
   victim.child.kill('SIGKILL');
   await once(victim.child, 'exit');
   const said = await hanging;
@@ -282,7 +283,7 @@ test('a caller with an outbox is killed before its reply: its next life learns w
   const before = await startRun(context, { outbox: true }, ground);
   const [caller, replier] = before.masters;
   void caller.call(1, 'stamp', { text: 'once' });
-  while (before.marks().length === 0) await new Promise((wake) => setTimeout(wake, 20));
+  await waitUntil(() => before.marks().length > 0, 'the call');
   caller.child.kill('SIGKILL');
   await once(caller.child, 'exit');
   writeFileSync(join(ground.path, 'executions.release'), '');

@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
 import {
   isFlockstepError,
   isCollection,
@@ -169,7 +170,10 @@ test('kill -9 in the middle of a collection: the same command goes on', async (t
   assert.match(beside.words, /gc\.lock is held by another collection/);
   let last = beside;
   const deadline = performance.now() + 40_000;
-  while (last.status !== 0 && performance.now() < deadline) last = await gc(t, ground, '--yes');
+  while (last.status !== 0 && performance.now() < deadline) {
+    await sleep(1_000);
+    last = await gc(t, ground, '--yes');
+  }
   assert.equal(last.status, 0, last.words);
   assert.deepEqual(treeOf(retired), []);
 });

@@ -4,7 +4,7 @@ import { spawn, spawnSync } from 'node:child_process';
 import { readFileSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
-import { flockstep, makeGround, reportIn } from './cli-helpers.ts';
+import { flockstep, makeGround, reportIn, waitUntil } from './cli-helpers.ts';
 import { CLI } from '../support/processes.ts';
 import { recordsIn } from './job-files.ts';
 
@@ -92,7 +92,7 @@ test('L2 a pipe that nobody writes to keeps nobody from stopping', async (t) => 
   assert.equal(spawnSync('mkfifo', [pipe]).status, 0);
   const words = ['run', '--verbose', '--input', pipe, '--output', ground.output, '--', 'cat', '{}'];
   const run = flockstep(t, words);
-  while (!run.words().includes('1 master met')) await new Promise((wake) => setTimeout(wake, 50));
+  await waitUntil(() => run.words().includes('1 master met'), 'the master');
   await new Promise((wake) => setTimeout(wake, 1_000));
   assert.equal(run.child.exitCode, null, run.words());
   run.child.kill('SIGTERM');

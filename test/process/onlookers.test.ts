@@ -15,7 +15,7 @@ import {
   type Ended,
   type Ground,
 } from './cli-helpers.ts';
-import { CLI } from '../support/processes.ts';
+import { CLI, processesWith, signalEach } from '../support/processes.ts';
 
 interface Told {
   /** Each notice: its variables and its text. */
@@ -132,18 +132,17 @@ test('a notice that takes too long is ended, with all that it started', async (t
   const { path } = makeGround(t, 0);
   const said: string[] = [];
   const places = { output: path, dir: path };
-  const command = `sleep 3; echo late >'${join(path, 'late')}'`;
+  // The child of the shell has the path in its environment.
+  const command = `MARK='${path}' sleep 600 & wait`;
+  t.after(() => signalEach(processesWith(path), 'SIGKILL'));
   const notifier = new Notifier(command, places, (line) => said.push(line), 300);
   const counts = { done: 0, failed: 0, left: 0 };
   for (const message of ['first', 'again'])
     notifier.notify({ event: 'done', message, counts, exitStatus: 0 });
-  const beganMs = performance.now();
   await notifier.settled();
-  assert.ok(performance.now() - beganMs < 2_500);
   assert.equal(said.length, 1, 'an event is told once');
   golden(t, said[0]);
-  await new Promise((wake) => setTimeout(wake, 3_500));
-  assert.equal(existsSync(join(path, 'late')), false);
+  await waitUntil(() => processesWith(path).length === 0, 'the end of all that it started');
 });
 
 test('a notice may ask for results: its numbers are no options', async (t) => {

@@ -55,8 +55,6 @@ test('--keep-order prints in the order of the inputs, whoever is quicker', async
     ...['run', '--input', ground.input, '--output', ground.output, '--workers', '4'],
     ...['--print', '--keep-order', '--', 'sh'],
   ]).ended;
-  const place = await flockstep(t, ['results', ground.output, '--columns', '#']).ended;
-  if (place.stdout.startsWith('-')) return t.skip('inputs have no places');
   assert.deepEqual(stdout.trimEnd().split('\n'), names);
 });
 
