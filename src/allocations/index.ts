@@ -7,4 +7,4 @@
  */
 export { endingOf, historyOf, whyNoStart } from './rules/replacement.ts';
 export { batchScript } from './script.ts';
-export { slurm } from './slurm.ts';
+export { isSlurmWarning, slurm } from './slurm.ts';

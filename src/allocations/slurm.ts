@@ -5,7 +5,7 @@
  * no SBATCH_ variable overrides them. With --requeue, Slurm itself restarts a batch job after a node
  * failure, and after a preemption unless the site has chosen to cancel.
  */
-import { spawnSync } from 'node:child_process';
+import { execFile, spawnSync } from 'node:child_process';
 import { Child } from '../fs/process/child.ts';
 import { exactEnvironment } from '../fs/process/raw-bytes.ts';
 import { boundedText, errnoOf, FlockstepError, messageOf } from '../records/errors.ts';
@@ -22,7 +22,8 @@ import type {
 /** sbatch keeps trying while the queue is full. squeue gets less time, because a user waits for it. */
 const TIMEOUT_MS = 120_000;
 const SQUEUE_TIMEOUT_MS = 20_000;
-const TIME_LEFT_TIMEOUT_MS = 10_000;
+/** Less than the 10 s after which a master that got TERM ends its commands (cli/signals.ts). */
+const OWN_JOB_TIMEOUT_MS = 8_000;
 const STDERR_CHARACTERS_MAX = 2_000;
 
 type Environment = Readonly<Record<string, string | undefined>>;
@@ -226,28 +227,79 @@ export const slurm: BatchSystem = {
   requeue,
 };
 
+/** squeue's arguments and options for a question about the enclosing job. */
+const aboutOwnJob = (environment: Environment) => ({
+  words: [
+    '--noheader',
+    '--states=all',
+    `--jobs=${environment['SLURM_JOB_ID']}`,
+    '--format=%A %T %L',
+  ],
+  options: {
+    env: cleaned(environment),
+    encoding: 'utf8',
+    timeout: OWN_JOB_TIMEOUT_MS,
+    killSignal: 'SIGKILL',
+  } as const,
+});
+
+/** The state of the enclosing job in squeue's answer, and the time that it has left. */
+const ownJobIn = (
+  answer: string,
+  environment: Environment,
+): Record<'state' | 'left', string | undefined> => {
+  // One element of an array has the id of the array, for which squeue lists all elements.
+  const rows = answer.split('\n').map((line) => line.trim().split(' '));
+  const [, state, left] = rows.find(([id]) => id === environment['SLURM_JOB_ID']) ?? [];
+  return { state, left };
+};
+
 /**
  * The time that the enclosing job has left, by squeue. Null if it has no limit, if it is not running,
  * or without an answer.
  */
 export const slurmTimeLeftMs = (environment: Environment): number | null => {
-  const id = environment['SLURM_JOB_ID'] ?? '';
   // Slurm sets one of these beside the id; a variable that someone set by hand names no job.
   const isOfSlurm =
     (environment['SLURMD_NODENAME'] ?? environment['SLURM_CLUSTER_NAME']) !== undefined;
-  if (!isOfSlurm || !/^[0-9]+$/.test(id)) return null;
-  const { stdout } = spawnSync('squeue', ['--noheader', `--jobs=${id}`, '--format=%A %T %L'], {
-    env: cleaned(environment),
-    stdio: ['ignore', 'pipe', 'ignore'],
-    encoding: 'utf8',
-    timeout: TIME_LEFT_TIMEOUT_MS,
-    killSignal: 'SIGKILL',
-  });
-  // The id of an array's last element also names the others.
-  const left = new RegExp(`^${id} RUNNING (?:(\\d+)-)?(?:(\\d+):)?(\\d+):(\\d+)$`, 'm').exec(
-    stdout ?? '',
-  );
-  if (left === null) return null;
-  const [, days = 0, hours = 0, minutes = 0, seconds = 0] = left;
+  if (!isOfSlurm || !/^[0-9]+$/.test(environment['SLURM_JOB_ID'] ?? '')) return null;
+  const { words, options } = aboutOwnJob(environment);
+  const { stdout } = spawnSync('squeue', words, options);
+  const { state, left = '' } = ownJobIn(stdout ?? '', environment);
+  const parts = /^(?:(\d+)-)?(?:(\d+):)?(\d+):(\d+)$/.exec(left);
+  if (state !== 'RUNNING' || parts === null) return null;
+  const [, days = 0, hours = 0, minutes = 0, seconds = 0] = parts;
   return 1000 * (((+days * 24 + +hours) * 60 + +minutes) * 60 + +seconds);
+};
+
+/** A job is SIGNALING while its CONT is being delivered (job_signal in job_mgr.c). */
+const RUNNING_STATES = new Set(['RUNNING', 'SIGNALING']);
+/** Without an answer, a TERM counts as a warning if the job's time limit is this far away. */
+const WARNING_MS = { min: 30_000, max: 15 * 60_000 };
+
+/** Does not block, because the master is at work. */
+const askAboutOwnJob = (environment: Environment, signal: AbortSignal): Promise<string> =>
+  new Promise((resolve) => {
+    const { words, options } = aboutOwnJob(environment);
+    execFile('squeue', words, { ...options, signal }, (_error, answer) => resolve(answer));
+  });
+
+/**
+ * Tells Slurm's early warning from the end of the job. Both are CONT followed by TERM
+ * (send_job_warn_signal in slurmctld/job_mgr.c; KillWait in slurm.conf(5)), so only the job's state
+ * differs: after a warning, and in the grace time of a preemption, the job is still running.
+ *
+ * Resolves within OWN_JOB_TIMEOUT_MS, and never rejects.
+ */
+export const isSlurmWarning = async (
+  environment: Environment,
+  signal: AbortSignal,
+): Promise<boolean> => {
+  const leftMs = 1000 * Number(environment['SLURM_JOB_END_TIME']) - Date.now();
+  // slurmstepd sets this variable (task.c). It does not signal a process that it has not started.
+  const isInStep = environment['SLURMD_NODENAME'] !== undefined;
+  const answer = isInStep ? await askAboutOwnJob(environment, signal).catch(() => '') : '';
+  const { state } = ownJobIn(answer, environment);
+  if (state !== undefined) return RUNNING_STATES.has(state);
+  return leftMs > WARNING_MS.min && leftMs <= WARNING_MS.max;
 };

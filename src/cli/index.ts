@@ -42,7 +42,6 @@ export { InOrder } from './run/order.ts';
 export { requestedOutput } from './run/outputs.ts';
 export { processorsGiven, processorsHere } from './run/processors.ts';
 export { memoryLimit, processorQuota, quotaIn } from './run/control-group.ts';
-export { isSlurmWarning } from './slurm-warning.ts';
 export { whyTooLow } from './run/resources.ts';
 export { failedOutcome, hostOptions } from './run/run.ts';
 export { masterArguments, placeOfMaster, type Settings, settingsOf } from './run/settings.ts';

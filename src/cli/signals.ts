@@ -12,22 +12,20 @@
  * signal from Slurm, so in that case a timer issues the second request, unless the signals were
  * Slurm's early warning.
  *
- * USR1 is ignored, because Grid Engine sends it before it merely suspends a job.
+ * USR1 is ignored. Grid Engine sends it at s_rt, but also before it merely suspends a job.
  */
-import { readFileSync } from 'node:fs';
-import { isSlurmWarning } from './slurm-warning.ts';
+import { isSlurmWarning } from '../allocations/slurm.ts';
+import { listen, sinceContinuedMs, takeHeldSignals, type StopSignal } from './held-signals.ts';
 
-const SIGNALS = ['SIGTERM', 'SIGINT', 'SIGHUP', 'SIGUSR2', 'SIGXCPU'] as const;
 const WARNINGS: ReadonlySet<StopSignal> = new Set(['SIGUSR2', 'SIGXCPU']);
-export type StopSignal = (typeof SIGNALS)[number];
 
 const PARENT_POLL_MS = 1000;
 /** A TERM this soon after a CONT comes from Slurm. */
 const CONT_TO_TERM_MS = 5_000;
 /** The delay of the second request. Commands that end within it need not run again. */
 const SECOND_REQUEST_MS = 10_000;
-/** Node opens its debugger from another thread, which may run a little after the signal. */
-const LATE_DEBUGGER_MS = 250;
+
+const ignore = (): void => {};
 
 export interface StopRequests {
   readonly drain: AbortSignal;
@@ -35,70 +33,6 @@ export interface StopRequests {
   /** Restores the default handling of the signals. */
   dispose(): void;
 }
-
-/**
- * Node resets an ignored HUP when it starts, so the shell header of main.js (pack/launcher.ts) looks
- * first and sets the variable. `node main.js` skips the header. The remaining evidence is then that
- * nohup(1) replaces a terminal on standard input with a file that is open for writing only.
- */
-const isUnderNohup = (): boolean => {
-  if (process.env['FLOCKSTEP_NOHUP'] === `${process.pid}`) return true;
-  try {
-    return /^flags:\s+[0-7]*1$/m.test(readFileSync('/proc/self/fdinfo/0', 'latin1'));
-  } catch {
-    return false;
-  }
-};
-
-const ignore = (): void => {};
-let isHangupIgnored = false;
-
-/** Ignores HUP if this process was started with HUP ignored. */
-export const honourNohup = (): void => {
-  isHangupIgnored = isUnderNohup();
-  delete process.env['FLOCKSTEP_NOHUP'];
-  if (isHangupIgnored) process.on('SIGHUP', ignore);
-};
-
-const listen = (onSignal: (signal: StopSignal) => void): (() => void) => {
-  const signals = SIGNALS.filter((signal) => signal !== 'SIGHUP' || !isHangupIgnored);
-  const handlers = signals.map((signal) => {
-    const handler = (): void => onSignal(signal);
-    process.on(signal, handler);
-    return { signal, handler };
-  });
-  return () => {
-    for (const { signal, handler } of handlers) process.off(signal, handler);
-  };
-};
-
-/**
- * Replaces Node's handler of USR1, which opens a debugger, and closes a debugger that the signal has
- * opened while Node was starting. A debugger that the user has asked for by `--inspect` stays.
- */
-export const ignoreDebugSignal = (): void => {
-  process.on('SIGUSR1', () => {});
-  const options = [...process.execArgv, process.env['NODE_OPTIONS'] ?? ''].join(' ');
-  if (!process.features.inspector || /--inspect(-brk|-wait)?(=|\s|$)/.test(options)) return;
-  const inspector = process.getBuiltinModule('node:inspector');
-  const close = (): void => {
-    if (inspector.url() !== undefined) inspector.close();
-  };
-  close();
-  setTimeout(close, LATE_DEBUGGER_MS).unref();
-};
-
-const held: StopSignal[] = [];
-let stopHolding = (): void => {};
-
-/** Buffers stop signals while the process is loading, for the first caller of `onStopSignals`. */
-export const holdStopSignals = (): void => {
-  stopHolding = listen((signal) => void held.push(signal));
-};
-
-let continuedAtMs = Number.NEGATIVE_INFINITY;
-if (process.env['SLURM_JOB_ID'] !== undefined)
-  process.on('SIGCONT', () => void (continuedAtMs = performance.now()));
 
 /** Calls `onSignal` for each stop signal; the result removes the handlers. */
 export const onStopSignals = (onSignal: (signal: StopSignal) => void): (() => void) => {
@@ -111,7 +45,7 @@ export const onStopSignals = (onSignal: (signal: StopSignal) => void): (() => vo
   };
   const handle = (signal: StopSignal): void => {
     if (!isFirst && WARNINGS.has(signal)) return;
-    const isFromSlurm = signal === 'SIGTERM' && performance.now() - continuedAtMs < CONT_TO_TERM_MS;
+    const isFromSlurm = signal === 'SIGTERM' && sinceContinuedMs() < CONT_TO_TERM_MS;
     if (isFirst && isFromSlurm) void endUnlessWarned();
     isFirst = false;
     onSignal(signal);
@@ -119,8 +53,7 @@ export const onStopSignals = (onSignal: (signal: StopSignal) => void): (() => vo
   const remove = listen(handle);
   // A warning that is repeated while the report is being written must not end the process.
   for (const signal of WARNINGS) process.off(signal, ignore).on(signal, ignore);
-  stopHolding();
-  for (const signal of held.splice(0)) handle(signal);
+  for (const signal of takeHeldSignals()) handle(signal);
   return () => {
     clearTimeout(secondRequest);
     removed.abort();

@@ -21,7 +21,7 @@ import type { FlagValues } from '../flags/flags.ts';
 import type { Parsed } from '../flags/parse.ts';
 import { printMessage, reportFailure } from '../output.ts';
 import { failedOutcome, runOrMaster } from '../run/run.ts';
-import { holdStopSignals } from '../signals.ts';
+import { holdStopSignals } from '../held-signals.ts';
 import { eitherSignal, type MasterRunner } from './idle.ts';
 import { onFirstProgress } from './first-progress.ts';
 import { asOneRun } from './one-run.ts';
