@@ -21,7 +21,7 @@ import { randomBytes } from 'node:crypto';
 import { resolve } from 'node:path';
 import { boundedText, errnoOf, isFlockstepError, messageOf } from '../records/errors.ts';
 import type { Finding } from '../records/findings/findings.ts';
-import { mountFindings } from '../records/findings/mount-findings.ts';
+import { isFuse, mountFindings } from '../records/findings/mount-findings.ts';
 import { removeTree } from '../fs/durable.ts';
 import { spaceOf } from '../fs/mount/facts.ts';
 import { loadFlock } from '../fs/locks/flock.ts';
@@ -107,8 +107,6 @@ class Examiner {
   }
 }
 
-const isFuse = ({ type }: MountFacts): boolean => type === 'virtiofs' || /^fuse(\.|$)/.test(type);
-
 /** Reports the owner and mode of `directory`. Throws a ProbeFailure if it cannot be used. */
 const checkDirectory = (directory: string): Measured => {
   let status;
@@ -159,8 +157,8 @@ const runProbes = async (
   context: LocalContext,
   mount: MountFacts,
 ): Promise<void> => {
-  const fcntl: Probe = { name: 'fcntl_lock', run: fcntlLock(isFuse(mount)) };
-  const all = [...FILE_PROBES, ...lockProbes(isFuse(mount)), ...AFTER_LOCK_PROBES, fcntl];
+  const fcntl: Probe = { name: 'fcntl_lock', run: fcntlLock(isFuse(mount.type)) };
+  const all = [...FILE_PROBES, ...lockProbes(isFuse(mount.type)), ...AFTER_LOCK_PROBES, fcntl];
   for (const { name, run, needs } of all) await examiner.probe(name, () => run(context), needs);
 };
 

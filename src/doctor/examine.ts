@@ -1,9 +1,10 @@
 /**
  * Examines a directory through a child process, and abandons the child if it stops reporting.
  *
- * Guarantee: a result within `silenceMs` of the child's last message, even if the file system never
- * answers. The probes' files are removed, or named in a finding. Not guaranteed: that a child stuck
- * in a dead mount exits. It is killed, and the kernel ends it when the mount answers or is removed.
+ * Guarantee: a result within `silenceMs` of the child's last message, plus the time in which this host
+ * starts a probe's processes, even if the file system never answers. The probes' files are removed, or
+ * named in a finding. Not guaranteed: that a child stuck in a dead mount exits. It is killed, and the
+ * kernel ends it when the mount answers or is removed.
  */
 import { fileURLToPath } from 'node:url';
 import { FlockstepError, knownCode, messageOf } from '../records/errors.ts';
@@ -33,6 +34,11 @@ export interface ExamineOptions extends DoctorTask {
 
 /** How long the child may take to remove its files after a stop request. */
 const CLEANUP_MS = 5_000;
+/**
+ * The most lock processes that one probe starts in turn. On a busy host each takes seconds, as the
+ * child itself does, and that says nothing about the file system.
+ */
+const STARTS_MAX = 4;
 
 class Session {
   readonly readings: Reading[] = [];
@@ -89,18 +95,22 @@ class Session {
 const runChild = async (session: Session, options: ExamineOptions): Promise<ChildEnd> => {
   const { directory, peer, timeoutMs, silenceMs, stop } = options;
   const task: DoctorTask = { directory, peer, timeoutMs };
+  const spawnedMs = performance.now();
+  let startMs: number | null = null;
   const child = Child.node([DOCTOR_CHILD_FILE, JSON.stringify(task)], {
     stdio: ['pipe', 'pipe', 'inherit'],
     // Only this process gets the terminal's signals. It stops the child by closing its input.
     detached: true,
   });
-  const renewDeadline = (): void => child.setDeadline(stop.aborted ? CLEANUP_MS : silenceMs);
+  const renewDeadline = (): void =>
+    child.setDeadline(stop.aborted ? CLEANUP_MS : silenceMs + STARTS_MAX * (startMs ?? 0));
   const requestStop = (): void => {
     child.process.stdin?.end();
     renewDeadline();
   };
   renewDeadline();
   child.readLines((line) => {
+    startMs ??= performance.now() - spawnedMs;
     session.take(JSON.parse(line) as Line);
     renewDeadline();
   });

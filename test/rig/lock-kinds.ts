@@ -48,6 +48,14 @@ const tryOption = async (
   return kind;
 };
 
+/** The doctor must name the kind to which `auto` leads, or else `names`. */
+const askDoctor = async (rig: Rig, expected: Expectation): Promise<string> => {
+  const { lock, findings } = await doctor(rig.clients[0]);
+  const kind = EXPECTED[expected.kind].auto ?? 'names';
+  assert.equal(lock, kind, `doctor names ${lock}: ${JSON.stringify(findings)}`);
+  return kind;
+};
+
 export const seeLockKinds = async (
   rig: Rig,
   expected: Expectation,
@@ -60,6 +68,6 @@ export const seeLockKinds = async (
     auto: await run('auto'),
     flock: await run('flock'),
     fcntl: await run('fcntl'),
-    doctor: (await doctor(rig.clients[0])).lock ?? 'none',
+    doctor: await askDoctor(rig, expected),
   };
 };

@@ -157,7 +157,7 @@ const general: Reader = ({ options }) => [
  * A probe checks the locks of FUSE (`lock-kept-here`). The type alone gives only a likely cause
  * (`likelyOfMount`).
  */
-const isFuse = (type: string): boolean => type === 'virtiofs' || /^fuse(\.|$)/.test(type);
+export const isFuse = (type: string): boolean => type === 'virtiofs' || /^fuse(\.|$)/.test(type);
 
 export const mountFindings = (mount: MountDescription): Finding[] => {
   if (mount.type === 'unknown' || mount.type === '')
