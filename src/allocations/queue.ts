@@ -75,7 +75,9 @@ export const allocationsOf = async (
   try {
     const jobs = await queueOf(submission, ageMsMax);
     const summary = summaryOf(name, jobs);
-    return jobs.length > 0 ? summary : { ...summary, lastEnd: await lastEndText(submission) };
+    if (jobs.length === 0) return { ...summary, lastEnd: await lastEndText(submission) };
+    const refused = await submission.lastEndOfStart('E_NOT_QUALIFIED');
+    return refused === null ? summary : { ...summary, refusal: printable(refused.text) };
   } catch (error) {
     if (!isFlockstepError(error) || error.code !== 'E_BATCH') throw error;
     return { ...summaryOf(name, []), trouble: error.message };

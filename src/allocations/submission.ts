@@ -178,8 +178,8 @@ export class StoredSubmission {
     await this.writeEnd(`${this.path('starts')}/${markName(start, 'json')}`, end);
   }
 
-  /** The newest end of a start that did not give its node back, or null. */
-  async lastEndOfStart(): Promise<AllocationEnd | null> {
+  /** The newest end of a start that did not give its node back, or null. `code` selects among them. */
+  async lastEndOfStart(code?: string): Promise<AllocationEnd | null> {
     const names = new Set(this.marks);
     const isLastOfSlot = (name: string): boolean => {
       const [slot = '', number, kind] = name.split('.');
@@ -188,6 +188,7 @@ export class StoredSubmission {
     let last: AllocationEnd | null = null;
     for (const name of [...names].filter(isLastOfSlot)) {
       const end = await read(this.directory, `${this.path('starts')}/${name}`, ALLOCATION_END);
+      if (code !== undefined && end.code !== code) continue;
       if (end.exitCode !== 0 && end.at >= (last?.at ?? 0)) last = end;
     }
     return last;

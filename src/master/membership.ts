@@ -19,7 +19,8 @@ export interface MasterControl extends MemberControl {
   readonly calls?: CallsControl;
   /**
    * Asked just before this master would found a view. If false, it ends as if asked to stop, so a
-   * master that arrives at the end of a run does not begin another.
+   * master that arrives at the end of a run does not begin another. If it throws, the master ends
+   * with that error.
    */
   readonly mayFound?: () => boolean;
 }

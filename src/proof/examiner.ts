@@ -32,6 +32,7 @@ export class Examiner implements Examination {
   private readonly membership: ViewMembership;
   private readonly members: readonly Member[];
   private readonly provedClients: Set<string>;
+  private readonly failedClients = new Set<string>();
   /** By incarnation, as is `notBeforeMs`. */
   private readonly running = new Map<string, Promise<void>>();
   private readonly notBeforeMs = new Map<string, number>();
@@ -75,7 +76,7 @@ export class Examiner implements Examination {
     const { ports, view } = this.membership;
     const candidate = joiner.roster.incarnation;
     const invitation = { candidate, id: ports.random.hex(16), view: view.view };
-    const ended = this.examine(invitation)
+    const ended = this.examine(invitation, joiner)
       .catch((error: unknown) => ({ kind: 'undecided', why: describe(error) }) as const)
       .then((verdict) => this.record(joiner, verdict))
       // What cannot be removed now is left to the sweep of a later view.
@@ -95,7 +96,7 @@ export class Examiner implements Examination {
     this.membership.ports.reach?.({ here, elsewhere: elsewhere + this.running.size });
   }
 
-  private async examine(invitation: Invitation): Promise<ProbationVerdict> {
+  private async examine(invitation: Invitation, { client }: Joiner): Promise<ProbationVerdict> {
     const { view, options, ports, inputs, lock } = this.membership;
     const clients = new Set(this.members.map(({ client }) => client)).size;
     const own = this.openRegister(invitation.id);
@@ -107,7 +108,8 @@ export class Examiner implements Examination {
       await ports.directory.createOnce(path, Buffer.from('\n'), { durable: false, alone: true });
       const { signal } = this.stop;
       const side = { invitation, view, options, ports, inputs, lock, own, clients, signal };
-      return await runProbation({ ...side, rank: EXAMINER });
+      const countFailure = (): number => this.failedClients.add(client).size;
+      return await runProbation({ ...side, countFailure, rank: EXAMINER });
     } finally {
       own.close();
     }

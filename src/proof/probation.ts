@@ -20,7 +20,13 @@ import type { OwnRegister } from '../members/register.ts';
 import { exchangeFacts } from './evidence.ts';
 import { createNonceFiles } from './nonce-files.ts';
 import { prove } from './prove.ts';
-import { CANDIDATE, EXAMINER, probationVerdict, type ProbationVerdict } from './rules/probation.ts';
+import {
+  CANDIDATE,
+  EXAMINER,
+  mayBeRootsFault,
+  probationVerdict,
+  type ProbationVerdict,
+} from './rules/probation.ts';
 import type { LockChoice } from '../members/lock-choice.ts';
 import { proveSomeKind } from './lock-kind.ts';
 
@@ -41,6 +47,8 @@ export interface ProbationSide {
   readonly own: OwnRegister;
   /** The number of clients among the members. Only root knows it. */
   readonly clients?: number;
+  /** Notes that the candidate's client has failed against root, and returns how many have. Root only. */
+  readonly countFailure?: () => number;
   readonly signal: AbortSignal;
 }
 
@@ -77,6 +85,12 @@ const exchangeTerms = async (exchange: Exchange, { clients = 0 }: ProbationSide)
   return exchanged.ok ? (exchanged.payloads[EXAMINER] as { readonly clients: number }) : null;
 };
 
+/** This follows the proof, so that of two candidates that fail at once, one learns of the other. */
+const exchangeFailures = async (exchange: Exchange, side: ProbationSide): Promise<number> => {
+  const exchanged = await exchange('failures', { count: side.countFailure?.() ?? 0 });
+  return exchanged.ok ? (exchanged.payloads[EXAMINER] as { readonly count: number }).count : 1;
+};
+
 const examine = async (side: ProbationSide): Promise<ProbationVerdict> => {
   const { rank, invitation, view, options, ports, inputs } = side;
   const deadlineMs = ports.clock.now() + options.clusterTimeoutMs;
@@ -110,7 +124,12 @@ const examine = async (side: ProbationSide): Promise<ProbationVerdict> => {
         nonceFiles,
       }),
     );
-    return probationVerdict(result, isSilent, { hosts, clients: terms.clients });
+    const facts = { hosts, clients: terms.clients, wish, failedClients: 1 };
+    const verdict = probationVerdict(result, isSilent, facts);
+    if (verdict.kind !== 'refused' || !mayBeRootsFault(facts, result.error)) return verdict;
+    // Silence in this exchange cannot undo the refusal.
+    const failedClients = await exchangeFailures(exchange, side);
+    return probationVerdict(result, false, { ...facts, failedClients });
   } finally {
     // The first proof of the next view removes what is left.
     nonceFiles.close().catch(() => undefined);

@@ -56,13 +56,20 @@ const AFTER_REFUSAL =
   'Its batch job is not replaced. Submit again with --sbatch=--exclude=HOST ' +
   'for the host at fault; if that host is at work, stop the job first.';
 
+/** A node that was refused before any job had begun is not among the absent hosts. */
+export const earlyRefusals = ({ absent = [], allocations }: Status): string[] =>
+  allocations?.refusal === undefined || absent.some(({ cause }) => cause === 'refused')
+    ? []
+    : [allocations.refusal];
+
 /** One text for each host that a running job has refused. */
-export const refusalWarnings = ({ state, absent = [], allocations }: Status): string[] =>
-  absent
-    .filter(({ cause }) => state === 'running' && cause === 'refused')
-    .map(({ text }) =>
-      allocations === undefined ? text : `${text.replace(/\.$/, '')}. ${AFTER_REFUSAL}`,
-    );
+export const refusalWarnings = (status: Status): string[] => {
+  const { state, absent = [], allocations } = status;
+  const refused = absent.filter(({ cause }) => state === 'running' && cause === 'refused');
+  return [...earlyRefusals(status), ...refused.map(({ text }) => text)].map((text) =>
+    allocations === undefined ? text : `${text.replace(/\.$/, '')}. ${AFTER_REFUSAL}`,
+  );
+};
 
 type Cause = Why['causes'][number];
 
@@ -94,9 +101,15 @@ const withRemedy = (cause: Cause): Cause => ({
   remedy: REMEDIES[cause.cause] ?? cause.remedy,
 });
 
+const withRefusal = (causes: Cause[], { refusal }: Allocations): Cause[] => {
+  if (refusal === undefined || causes.some(({ cause }) => cause === 'refused-hosts')) return causes;
+  const text = `It has refused a node: ${refusal}`;
+  return [...causes, { cause: 'refused-hosts', text, remedy: '', master: null, item: null }];
+};
+
 export const whyWithAllocations = (given: Why, allocations: Allocations | null): Why => {
   if (allocations === null) return given;
-  const why = { ...given, causes: given.causes.map(withRemedy) };
+  const why = { ...given, causes: withRefusal(given.causes, allocations).map(withRemedy) };
   const { running, waiting } = allocations;
   const cause = causeOf(allocations);
   const others = why.causes.filter((each) => !NOBODY.has(each.cause));

@@ -17,7 +17,7 @@ import {
   type HostRow,
   type Master,
 } from './job-tables.ts';
-import { allocationsText } from './allocations.ts';
+import { allocationsText, earlyRefusals } from './allocations.ts';
 import { outsideLines, withinSelection } from './selection-text.ts';
 import { plural, printable } from '../records/text/words.ts';
 import { withKind } from '../records/lock-kinds.ts';
@@ -121,7 +121,8 @@ const masterLines = (masters: readonly Master[]): string[] => {
 const ABSENT_SHOWN = 8;
 
 /** A line for the lost masters, and one for each refused host. `top` shows them too. */
-export const absentLines = ({ absent = [] }: Status): string[] => {
+export const absentLines = (status: Status): string[] => {
+  const { absent = [] } = status;
   const lost = absent.filter(({ cause }) => cause === 'lost');
   const refused = absent.filter(({ cause }) => cause === 'refused');
   const when = ({ secondsAgo }: { secondsAgo: number }): string => `${roughly(secondsAgo)} ago`;
@@ -131,7 +132,7 @@ export const absentLines = ({ absent = [] }: Status): string[] => {
   const causes = refused.slice(0, ABSENT_SHOWN).map((it) => `${it.host} (${when(it)}): ${it.text}`);
   return [
     ...(lost.length === 0 ? [] : [`lost   ${[...names, ...more(lost)].join(', ')}`]),
-    ...[...causes, ...more(refused)].map((line) => `refused ${line}`),
+    ...[...earlyRefusals(status), ...causes, ...more(refused)].map((line) => `refused ${line}`),
   ];
 };
 
@@ -163,7 +164,8 @@ export const statusText = (status: Status, columns: number): string => {
   const { state, masters, proof, abort, failures } = status;
   const queue =
     status.allocations === undefined ? [] : [`  nodes  ${allocationsText(status.allocations)}`];
-  if (status.epoch === null) return [headline(status), ...queue, ''].join('\n');
+  const absent = absentLines(status).map((line) => `  ${line}`);
+  if (status.epoch === null) return [headline(status), ...queue, ...absent, ''].join('\n');
   // Only root's overview says what each host is doing.
   const hasOverview = state === 'running' && masters.some(({ workers }) => workers !== undefined);
   const silent = masters.filter(({ alive, lifecycle }) => !alive && lifecycle !== 'left');
@@ -177,7 +179,7 @@ export const statusText = (status: Status, columns: number): string => {
     ...(abort === null ? [] : [`  ended  by master ${abort.rank}, ${abort.code}: ${abort.text}`]),
     ...(hasOverview ? tableLines(hostRows(masters), columns) : []),
     ...masterLines(hasOverview ? silent : masters),
-    ...absentLines(status).map((line) => `  ${line}`),
+    ...absent,
     ...failureLines(failures ?? [], columns),
     '',
   ].join('\n');

@@ -3,8 +3,14 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { MasterOptions } from '../../src/members/index.ts';
 import type { MasterPorts } from '../../src/ports/index.ts';
-import { simulate, type LockMode, type SimulatedWorld } from '../../src/sim/index.ts';
+import {
+  simulate,
+  type FaultPlan,
+  type LockMode,
+  type SimulatedWorld,
+} from '../../src/sim/index.ts';
 import { golden } from '../support/golden.ts';
+import { amount } from '../support/long.ts';
 import { overriding } from '../support/overriding.ts';
 import { outcomeOf, published, startMaster, startMasters, type Started } from './cluster.ts';
 
@@ -117,7 +123,7 @@ test('P-197: the option of a bad mount is named with its host, also if that is t
       const lone = start(0, mounted('lustre', 'rw,localflock'));
       await world.sleep(1_000);
       const message = await refusalOf(start(1, mounted('lustre', 'rw,flock')));
-      assert.match(message, /\(localflock; on host-0\)/);
+      assert.match(message, /the mount of host-0 is at fault.*\(localflock; on host-0\)/);
       golden(t, message);
       assert.equal(outcomeOf(await lone.exit).exitCode, 0);
     },
@@ -141,6 +147,45 @@ test('P-197: between two mounts of one kind, neither host is blamed', (t) =>
       assert.equal(outcomeOf(await lone.exit).exitCode, 0);
     },
   ));
+
+const loneAmong = (seed: number, bad: FaultPlan['locks'], joiners: readonly number[]) =>
+  simulate({ seed, clients: 3, faults: { locks: bad } }, async (world) => {
+    const job = new Job(world, 1);
+    await job.atWork();
+    const messages = await Promise.all(joiners.map((client) => refusalOf(job.join(client))));
+    await job.assertUntouched();
+    const warned = job.members[0]?.master.logLines.map(({ message }) => message);
+    for (const message of messages) assert.ok(warned?.includes(message), 'both sides agree');
+    return messages.filter((message) => !message.includes('either mount may be at fault'));
+  });
+
+test('P-197: a lone member against which two clients fail at once is the suspect', async (t) => {
+  for (let seed = 0; seed < amount('FLOCKSTEP_SEEDS', 1, 20); seed += 1) {
+    const blaming = await loneAmong(seed, [{ mode: 'client-local', client: 0 }], [1, 2]);
+    assert.equal(blaming.length, 1);
+    assert.match(blaming[0] ?? '', /2 clients have failed against host-0/);
+    if (seed === 0) golden(t, blaming[0]?.replace(/host-[12]/, 'host-N') ?? '');
+  }
+});
+
+test('P-197: neither one client that fails twice nor errors of the joiners make root the suspect', async () => {
+  assert.deepEqual(await loneAmong(1, [{ mode: 'client-local', client: 1 }], [1, 1]), []);
+  const failing = [1, 2].map((client) => ({ mode: { errno: 'EIO' }, client }) as const);
+  assert.deepEqual(await loneAmong(1, failing, [1, 2]), []);
+});
+
+test('P-197: joiners whose own options keep their locks local do not make root the suspect', () => {
+  const locks = [1, 2].map((client) => ({ mode: 'client-local', client }) as const);
+  return simulate({ seed: 3, clients: 3, faults: { locks } }, async (world) => {
+    const job = new Job(world, 1);
+    await job.atWork();
+    for (const client of [1, 2]) {
+      const message = await refusalOf(job.join(client, mounted('nfs', 'vers=3,nolock')));
+      assert.match(message, /; its mount is at fault;/);
+    }
+    await job.assertUntouched();
+  });
+});
 
 test('P-196: a joiner on the client of a member needs no probation, unless its probes failed', () =>
   simulate({ seed: 4, clients: 2 }, async (world) => {

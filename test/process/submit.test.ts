@@ -187,6 +187,37 @@ test('when the work is done, the batch job of a dead node is cancelled too', lon
   assert.deepEqual(lines('queue'), []);
 });
 
+/** With this before `begin`, every file system appears as Lustre with local locks. */
+const LOCALFLOCK = `NODE_OPTIONS=--import=${join(import.meta.dirname, 'targets/localflock.js')}`;
+
+test('a node with local locks leaves the job to the others, and is named', long, (context) => {
+  const { run, lines } = setUp(context);
+  const refusal = /host \S+ may not begin a job[^]*\(localflock\)/;
+  run(`flockstep submit --nodes 2 --input in -- sh -c 'echo {/} >>ran'`);
+  assert.match(run(`${LOCALFLOCK} begin 1`, 65).stderr, refusal);
+  assert.deepEqual([lines('ran'), lines('queue').length], [[], 1]);
+  for (const command of ['status', 'why'])
+    assert.match(run(`flockstep ${command}`).stdout, refusal);
+  const untilWarned = 'until grep -q warning waited; do sleep 0.1; done';
+  run(`flockstep wait 2>waited & ${untilWarned}; begin 2; wait $!`);
+  assert.match(lines('waited').join(), refusal);
+  assert.deepEqual(lines('ran').toSorted(), ['a', 'b']);
+});
+
+test(
+  'if all nodes have local locks the job ends with 65, but one node or names work',
+  long,
+  (context) => {
+    const { run } = setUp(context);
+    run(`flockstep submit --nodes 2 --input in -- cat; ${LOCALFLOCK} begin 1`, 65);
+    run(`${LOCALFLOCK} begin 2`, 65);
+    assert.match(run('flockstep wait', 65).stderr, /--lock names.*localflock/);
+    run(`flockstep submit --input in -- cat; ${LOCALFLOCK} begin 3`);
+    run(`flockstep submit --nodes 2 --lock names --input in --output other -- cat`);
+    run(`${LOCALFLOCK} begin 4`);
+  },
+);
+
 test('a master that may not found a view leaves none behind', async (context) => {
   const { root, run } = setUp(context);
   const options = { command: ['true'], join: { anyRun: true } };

@@ -13,17 +13,20 @@ import {
 import { StoredSubmission, type End } from '../../allocations/submission.ts';
 import { placeOfJob } from '../../job/locate.ts';
 import type { MasterEvent, MasterOutcome } from '../../members/events.ts';
+import type { MasterOptions } from '../../members/options.ts';
+import type { MasterPorts } from '../../ports/master.ts';
 import { ERRORS, FlockstepError, messageOf } from '../../records/errors.ts';
 import { MAX_INTERRUPTIONS_DEFAULT } from '../../records/limits.ts';
 import { printable } from '../../records/text/words.ts';
 import { openCoordinationForReading } from '../../storage/open.ts';
 import type { FlagValues } from '../flags/flags.ts';
 import type { Parsed } from '../flags/parse.ts';
+import { holdStopSignals } from '../held-signals.ts';
 import { printMessage, reportFailure } from '../output.ts';
 import { failedOutcome, runOrMaster } from '../run/run.ts';
-import { holdStopSignals } from '../held-signals.ts';
 import { eitherSignal, type MasterRunner } from './idle.ts';
 import { onFirstProgress } from './first-progress.ts';
+import { refusalToFound } from './local-locks.ts';
 import { asOneRun } from './one-run.ts';
 import { Recall } from './recall.ts';
 
@@ -81,6 +84,7 @@ class Allocation {
   around(run: MasterRunner): MasterRunner {
     const { submission, values } = this;
     return async (given, ports, control) => {
+      const mayFound = await this.mayFound(given, ports);
       const closed = new AbortController();
       const idleMs = values['leave-idle'] ?? 0;
       const recall = new Recall(submission, {
@@ -115,13 +119,25 @@ class Allocation {
         values['max-time'] !== undefined,
       );
       const leave = eitherSignal(control.leave, closed);
-      const mayFound = (): boolean => !submission.isClosed;
       const outcome = await run(options, ports, { ...control, leave, onEvent, attempts, mayFound });
       clearInterval(poll);
       const isTimeUp = allocationEnd !== null && outcome.error?.message.includes(allocationEnd.why);
       this.wasToLeave = leave.aborted || control.now.aborted || isTimeUp === true;
       await Promise.all([recall.settled(), ...this.marking]);
       return outcome;
+    };
+  }
+
+  private async mayFound(
+    { lock = 'auto' }: MasterOptions,
+    { identity }: MasterPorts,
+  ): Promise<() => boolean> {
+    const { submission, start, id: batchJob } = this;
+    const node = { identity: identity.observe(), lock, start, batchJob };
+    const refusal = await refusalToFound(submission, node);
+    return () => {
+      if (refusal !== null) throw refusal;
+      return !submission.isClosed;
     };
   }
 

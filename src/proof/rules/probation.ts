@@ -4,8 +4,9 @@
  * Guarantee: a candidate is refused only for a failure that one side has observed and reported.
  * Silence, a lost lock process and a file error of root leave the probation undecided.
  */
+import { optionThatKeepsLocal } from '../../records/findings/lock-advice.ts';
 import { likelyCause, type HostFacts } from '../../records/findings/mount-findings.ts';
-import type { LockKind } from '../../records/lock-kinds.ts';
+import { GRANTED_TWICE, type LockKind, type LockOption } from '../../records/lock-kinds.ts';
 import { isSlowText } from '../../records/timeout-texts.ts';
 import { ATTESTATION } from './phases.ts';
 import type { ProofResult } from './result.ts';
@@ -27,6 +28,10 @@ export interface ProbationFacts {
   readonly hosts: ReadonlyMap<number, HostFacts>;
   /** The number of clients among the members. */
   readonly clients: number;
+  /** The kinds of lock that the probation may try. */
+  readonly wish: LockOption;
+  /** The clients, this candidate's included, whose failure `mayBeRootsFault`. */
+  readonly failedClients: number;
 }
 
 const FAILURE = /^master (\d) (.+?) failed: (.*)$/s;
@@ -52,6 +57,30 @@ const causeBetweenTwo = (facts: ProbationFacts, error: string): string => {
   return ofCandidate === ofRoot ? cause.replace(/; on [^)]*\)/, '; on either host)') : cause;
 };
 
+const isLocalByOption = ({ hosts, wish }: ProbationFacts, rank: number): boolean => {
+  const mount = hosts.get(rank)?.mount;
+  return mount !== undefined && optionThatKeepsLocal(mount, wish) !== null;
+};
+
+/** True if two mounts do not exclude each other, and nothing shows that the candidate's is at fault. */
+export const mayBeRootsFault = (facts: ProbationFacts, error: string): boolean =>
+  facts.clients === 1 && GRANTED_TWICE.test(error) && !isLocalByOption(facts, CANDIDATE);
+
+/**
+ * Whom to suspect if the members have one client. Root stays at work in any case: where all mounts
+ * keep their locks, every successor would fail in the same way.
+ */
+const suspectOfTwo = (facts: ProbationFacts, error: string): string => {
+  const root = hostOf(facts, EXAMINER);
+  const remedy = 'stop the job and start it without that host';
+  if (isLocalByOption(facts, CANDIDATE))
+    return isLocalByOption(facts, EXAMINER) ? 'both mounts are at fault' : 'its mount is at fault';
+  if (isLocalByOption(facts, EXAMINER)) return `the mount of ${root} is at fault: ${remedy}`;
+  if (mayBeRootsFault(facts, error) && facts.failedClients > 1)
+    return `${facts.failedClients} clients have failed against ${root}: unless all are mounted alike, ${remedy}`;
+  return 'either mount may be at fault, as the masters at work use only one';
+};
+
 const refusalText = (facts: ProbationFacts, error: string, detail: string): string => {
   const refused = `host ${hostOf(facts, CANDIDATE)} may not join`;
   const parts =
@@ -62,7 +91,7 @@ const refusalText = (facts: ProbationFacts, error: string, detail: string): stri
         ]
       : [
           `${refused}: it shares no working lock with host ${hostOf(facts, EXAMINER)} (${detail})`,
-          'either mount may be at fault, as the masters at work use only one',
+          suspectOfTwo(facts, error),
           causeBetweenTwo(facts, error),
         ];
   return parts.filter((part) => part !== '').join('; ');

@@ -1,6 +1,7 @@
 /** Chooses the kind of lock that `doctor` recommends, from its probes and the mount's findings. */
-import { LOCK_KINDS, type LockKind } from '../lock-kinds.ts';
+import { kindsToTry, LOCK_KINDS, type LockKind, type LockOption } from '../lock-kinds.ts';
 import { severityOf, type Finding, type FindingCode } from './findings.ts';
+import { mountFindings, type MountDescription } from './mount-findings.ts';
 
 export interface Examined {
   readonly readings: readonly { readonly probe: string; readonly outcome: string }[];
@@ -47,6 +48,15 @@ const isLocalByMount = (kind: LockKind, { code, detail }: Finding): boolean => {
   if (BOTH_LOCAL.includes(code) || detail === 'local_lock=all') return true;
   return kind === 'flock' && FLOCK_LOCAL.includes(code);
 };
+
+/**
+ * The mount option that keeps every kind of `option` on its host, or null. What a type of file system
+ * does by default, and an option that is merely absent, are not certain enough.
+ */
+export const optionThatKeepsLocal = (mount: MountDescription, option: LockOption): Finding | null =>
+  mountFindings(mount)
+    .filter(({ code }) => severityOf(code) === 'unfit' && code !== 'lustre-no-flock')
+    .find((finding) => kindsToTry([option]).every((kind) => isLocalByMount(kind, finding))) ?? null;
 
 const hasPassed = ({ readings }: Examined, probe: string): boolean =>
   readings.some((reading) => reading.probe === probe && reading.outcome === 'passed');
