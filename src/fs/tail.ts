@@ -1,6 +1,21 @@
-/** Reads the end of a file that another process appends to. */
+/** Reads the beginning or the end of a file that may be large, or may still grow. */
 import { closeSync, constants, fstatSync, openSync, readSync } from 'node:fs';
 import { errnoOf, storeError } from '../records/errors.ts';
+
+/** The first `bytesMax` bytes. Node's errors are passed on. */
+export const readHead = (
+  path: string | Buffer,
+  bytesMax: number,
+  flags = constants.O_RDONLY,
+): Buffer => {
+  const descriptor = openSync(path, flags);
+  try {
+    const bytes = Buffer.alloc(bytesMax);
+    return bytes.subarray(0, readSync(descriptor, bytes, 0, bytesMax, 0));
+  } finally {
+    closeSync(descriptor);
+  }
+};
 
 /**
  * The complete lines in the last `bytesMax` bytes. Empty if the file is absent or access is denied.

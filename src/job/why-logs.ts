@@ -7,6 +7,7 @@ import { isLogRecord, type LogRecord } from '../records/generated/log-record.ts'
 import { isNote, type Note } from '../records/generated/note.ts';
 import { layout } from '../records/layout.ts';
 import { lastLine } from '../records/error-text.ts';
+import { parseJson } from '../records/text/json.ts';
 
 const NOTES_BYTES = 64 * 1024;
 const LOG_BYTES = 1024 * 1024;
@@ -29,16 +30,9 @@ export interface RecentCommands {
   readonly lastFailure: string;
 }
 
+/** Skips a line that is damaged, or whose master died while writing it. */
 const recordsIn = <T>(lines: readonly string[], is: (value: unknown) => value is T): T[] =>
-  lines.flatMap((line) => {
-    try {
-      const value: unknown = JSON.parse(line);
-      return is(value) ? [value] : [];
-    } catch {
-      // The line is damaged, or its master died while writing it.
-      return [];
-    }
-  });
+  lines.map(parseJson).filter((value) => is(value));
 
 interface Job {
   readonly root: string;

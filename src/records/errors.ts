@@ -231,6 +231,10 @@ export class FlockstepError extends Error {
 }
 
 /** True also for errors of another loaded copy of the package. */
+export function refuseUsage(message: string): never {
+  throw new FlockstepError('E_USAGE', message);
+}
+
 export const isFlockstepError = (value: unknown): value is FlockstepError =>
   typeof value === 'object' && value !== null && BRAND in value;
 

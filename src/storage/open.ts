@@ -19,6 +19,7 @@ import { RealDirectory, type RealDirectoryOptions } from '../fs/directory.ts';
 import { makeDirectoryDurable } from '../fs/durable.ts';
 import { createOnceAt } from '../fs/publish.ts';
 import { readRegularFile } from '../fs/read.ts';
+import { parseJson } from '../records/text/json.ts';
 
 export interface OpenOptions {
   /** Creates the directory if only its last component is missing. */
@@ -141,19 +142,13 @@ const readMarker = (path: string): 'ours' | 'absent' => {
   if (bytes === null) return 'absent';
   const text = Buffer.from(bytes).toString('utf8');
   if (text === MARKER_TEXT) return 'ours';
-  let parsed: unknown;
-  try {
-    parsed = JSON.parse(text);
-  } catch {
+  const parsed = parseJson(text);
+  if (parsed === undefined)
     throw new FlockstepError(
       'E_RECORD',
       `${path} is damaged: not whole JSON; move it away for inspection`,
     );
-  }
-  const schema =
-    typeof parsed === 'object' && parsed !== null
-      ? (parsed as { schema?: unknown }).schema
-      : undefined;
+  const { schema } = (parsed ?? {}) as { schema?: unknown };
   const why =
     typeof schema === 'string' && schema !== MARKER_SCHEMA
       ? `is of another version: schema is ${JSON.stringify(schema)}, ` +

@@ -18,6 +18,7 @@ import { extractLog, type LogEntry } from '../../workers/log.ts';
 import { ExportNames } from './export-names.ts';
 import { printMessage } from '../output.ts';
 import type { ResultRecords } from '../../job/result-records.ts';
+import { parseJson } from '../../records/text/json.ts';
 
 const MANIFEST = '.flockstep-export';
 /** Each file is synced, and a file system batches concurrent syncs. */
@@ -60,13 +61,9 @@ const readManifest = (root: string): Map<string, ManifestEntry> => {
     );
   const written = new Map<string, ManifestEntry>();
   if (names.length === 0) return written;
-  for (const line of readFileSync(join(root, MANIFEST), 'utf8').split('\n'))
-    try {
-      const value: unknown = JSON.parse(line);
-      if (isManifestEntry(value)) written.set(value.item, value);
-    } catch {
-      // An interrupted export left this line incomplete.
-    }
+  // An interrupted export may have left a line incomplete.
+  for (const value of readFileSync(join(root, MANIFEST), 'utf8').split('\n').map(parseJson))
+    if (isManifestEntry(value)) written.set(value.item, value);
   return written;
 };
 

@@ -2,7 +2,7 @@
 import { join, relative } from 'node:path';
 import { findingsOf, type FoundInput } from '../../job/campaign.ts';
 import { openJob } from '../../job/open.ts';
-import { FlockstepError } from '../../records/errors.ts';
+import { FlockstepError, refuseUsage } from '../../records/errors.ts';
 import type { Parsed } from '../flags/parse.ts';
 import { timeOf, type Column } from './results-columns.ts';
 
@@ -10,10 +10,6 @@ const FLAGS_OF_ITEMS = ['failed', 'done', 'current', 'all', 'fields', 'export'] 
 const DEFAULT_COLUMNS = ['kind', 'signal', 'parent', 'found', 'fixed', 'path'];
 /** `logs` accepts the beginning of an item's id. */
 const ID_CHARACTERS = 12;
-
-const usage = (message: string): never => {
-  throw new FlockstepError('E_USAGE', message);
-};
 
 const columnsIn = (output: string): Column<FoundInput>[] => [
   { name: 'kind', value: ({ kind }) => kind },
@@ -41,14 +37,14 @@ export const findingsTable = async (
   { values, given }: Parsed,
 ): Promise<{ rows: FoundInput[]; columns: Column<FoundInput>[] }> => {
   const other = FLAGS_OF_ITEMS.find((name) => given.has(name) && values[name] !== false);
-  if (other !== undefined) usage(`--findings and --${other} exclude each other`);
+  if (other !== undefined) refuseUsage(`--findings and --${other} exclude each other`);
   const all = columnsIn(output);
   const names = all.map(({ name }) => name);
   const isData = values.csv === true || values.jsonl === true;
   const columns = (values.columns?.split(',') ?? (isData ? names : DEFAULT_COLUMNS)).map(
     (wanted) =>
       all.find(({ name }) => name === wanted) ??
-      usage(`findings have no column ${JSON.stringify(wanted)}, only ${names.join(', ')}`),
+      refuseUsage(`findings have no column ${JSON.stringify(wanted)}, only ${names.join(', ')}`),
   );
   if (dir === null)
     throw new FlockstepError(
@@ -56,6 +52,7 @@ export const findingsTable = async (
       `the records of the job in ${output} were removed; its findings are in crashes/ and hangs/`,
     );
   const job = await openJob(dir, 'findings');
-  if ((await job.coverage()) === null) usage(`--findings: the job in ${output} does not explore`);
+  if ((await job.coverage()) === null)
+    refuseUsage(`--findings: the job in ${output} does not explore`);
   return { rows: await findingsOf(job), columns };
 };

@@ -6,7 +6,7 @@
  *
  * Not guaranteed: that a record which is being written appears valid.
  */
-import { closeSync, openSync, readSync, realpathSync, statSync, type Stats } from 'node:fs';
+import { readSync, realpathSync, statSync, type Stats } from 'node:fs';
 import { basename, resolve } from 'node:path';
 import { invariant } from '../../records/assert.ts';
 import { FlockstepError, errnoOf, isFlockstepError, storeError } from '../../records/errors.ts';
@@ -28,6 +28,7 @@ import {
 import { printData, printJson, printMessage } from '../output.ts';
 import type { Parsed } from '../flags/parse.ts';
 import { mostSevere } from '../flags/exit-statuses.ts';
+import { readHead } from '../../fs/tail.ts';
 
 type FileRecord = InspectionRecord['files'][number];
 
@@ -43,16 +44,6 @@ const irregularity = (status: Stats): string | null => {
 
 const BEGINNING_BYTES = 4096;
 
-const beginningOf = (path: string): Uint8Array => {
-  const descriptor = openSync(path, 'r');
-  try {
-    const bytes = Buffer.alloc(BEGINNING_BYTES);
-    return bytes.subarray(0, readSync(descriptor, bytes));
-  } finally {
-    closeSync(descriptor);
-  }
-};
-
 /**
  * Returns the bytes, an inspection that needed only the size, or an error message. Follows symbolic
  * links, because the user typed the path.
@@ -65,7 +56,7 @@ const readFileAt = (path: string): Uint8Array | Inspection | string => {
     if (problem !== null) return problem;
     if (status.size > INSPECT_BYTES_MAX)
       return `is larger than any record (${status.size} bytes, at most ${INSPECT_BYTES_MAX})`;
-    const known = inspectSize(status.size, beginningOf(real));
+    const known = inspectSize(status.size, readHead(real, BEGINNING_BYTES));
     return known ?? readRegularFile(real, INSPECT_BYTES_MAX) ?? 'is gone';
   } catch (error) {
     const errno = errnoOf(error);

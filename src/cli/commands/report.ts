@@ -1,8 +1,8 @@
 /** `report`: writes a job as one self-contained HTML file. */
-import { closeSync, openSync, readFileSync, readSync, realpathSync, statSync } from 'node:fs';
+import { readFileSync, realpathSync, statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { FlockstepError, isFlockstepError, storeError } from '../../records/errors.ts';
+import { FlockstepError, storeError } from '../../records/errors.ts';
 import { replaceFile } from '../../fs/user-files.ts';
 import { lockText } from '../../text/status-text.ts';
 import { plural, printable } from '../../records/text/words.ts';
@@ -18,6 +18,7 @@ import { readState, type JobState } from '../../job/state.ts';
 import { printData, printMessage } from '../output.ts';
 import type { Parsed } from '../flags/parse.ts';
 import { latestOfEach, placeOfResults } from './results.ts';
+import { readHead } from '../../fs/tail.ts';
 
 const PAGE = fileURLToPath(new URL('../../report/page.html', import.meta.url));
 const STANDARD_OUTPUT = '-';
@@ -75,17 +76,9 @@ const targetOf = (typed: string, mayReplace: boolean): string => {
     if (status === undefined) return path;
     if (!status.isFile())
       throw new FlockstepError('E_USAGE', `${path} is not a file; - means standard output`);
-    if (mayReplace) return realpathSync(path);
-    const descriptor = openSync(path, 'r');
-    try {
-      const bytes = Buffer.alloc(BEGINNING_BYTES);
-      const read = readSync(descriptor, bytes, 0, BEGINNING_BYTES, 0);
-      if (isReportPage(bytes.toString('latin1', 0, read))) return realpathSync(path);
-    } finally {
-      closeSync(descriptor);
-    }
+    if (mayReplace || isReportPage(readHead(path, BEGINNING_BYTES).toString('latin1')))
+      return realpathSync(path);
   } catch (error) {
-    if (isFlockstepError(error)) throw error;
     throw storeError('read', path, error);
   }
   throw new FlockstepError(

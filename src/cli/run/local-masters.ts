@@ -23,6 +23,7 @@ import { onStopSignals } from '../signals.ts';
 import { mostSevere } from '../flags/exit-statuses.ts';
 import type { SharedTerminal } from './terminal.ts';
 import { LineSplitter } from '../../records/text/lines.ts';
+import { parseJson } from '../../records/text/json.ts';
 
 /** A report is far smaller; a master that prints more is broken. */
 const STDOUT_BYTES_MAX = 16 * 1024 * 1024;
@@ -79,12 +80,8 @@ export const exitCodeOf = (ends: readonly MasterEnd[], failFast: boolean): numbe
 };
 
 const readReport = (text: string): Report | null => {
-  try {
-    const value: unknown = JSON.parse(text);
-    return isReport(value) ? value : null;
-  } catch {
-    return null;
-  }
+  const value = parseJson(text);
+  return isReport(value) ? value : null;
 };
 
 type Descriptor = 'inherit' | 'ignore';

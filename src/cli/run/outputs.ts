@@ -8,7 +8,7 @@
  */
 import { createReadStream, writeFileSync } from 'node:fs';
 import { unlink } from 'node:fs/promises';
-import { FlockstepError, storeError } from '../../records/errors.ts';
+import { FlockstepError, storeError, refuseUsage } from '../../records/errors.ts';
 import { LockProcess } from '../../fs/locks/lock-process.ts';
 import { openCoordinationForReading } from '../../storage/open.ts';
 import { plural, printable, shellWords } from '../../records/text/words.ts';
@@ -38,13 +38,12 @@ const NEWLINE = 0x0a;
 export const requestedOutput = (values: FlagValues, isOnePlace: boolean): OutputWishes | null => {
   const { print = false, tag = false, joblog = null } = values;
   const keepOrder = values['keep-order'] ?? false;
-  const usage = (text: string): FlockstepError => new FlockstepError('E_USAGE', text);
   if (print && values.json === true)
-    throw usage('--print and --json exclude each other: both write to standard output');
+    refuseUsage('--print and --json exclude each other: both write to standard output');
   for (const [flag, isGiven] of Object.entries({ 'keep-order': keepOrder, tag }))
-    if (isGiven && !print) throw usage(`--${flag} says how --print prints; give --print too`);
+    if (isGiven && !print) refuseUsage(`--${flag} says how --print prints; give --print too`);
   if (keepOrder && !isOnePlace)
-    throw usage('--keep-order needs `run` on one host: elsewhere each master prints its own');
+    refuseUsage('--keep-order needs `run` on one host: elsewhere each master prints its own');
   return print || joblog !== null ? { print, keepOrder, tag, joblog } : null;
 };
 

@@ -3,7 +3,7 @@
  * rules that involve several flags. Facts about the host are arguments, so the module is pure.
  */
 import { dirname, extname, join, resolve } from 'node:path';
-import { FlockstepError } from '../../records/errors.ts';
+import { refuseUsage } from '../../records/errors.ts';
 import type { HostOptions } from '../../api/host.ts';
 import type { ValuesSpec } from '../../inputs/values/load.ts';
 import type { TableOptions } from '../../inputs/values/table.ts';
@@ -71,13 +71,9 @@ export interface HostFacts {
   readonly holdsJob?: (dir: string) => boolean;
 }
 
-const usage = (message: string): never => {
-  throw new FlockstepError('E_USAGE', message);
-};
-
 /** For a flag that has a default in the flag table. */
 const present = <T>(value: T | undefined, what: string): T =>
-  value === undefined ? usage(`${what} is missing`) : value;
+  value === undefined ? refuseUsage(`${what} is missing`) : value;
 
 interface Place {
   readonly localMasters: number;
@@ -99,7 +95,9 @@ const jobOf = (launched: Launched): string | null =>
 const placeOfJoiner = (values: FlagValues, launched: Launched): Place => {
   for (const name of ['size', 'rank'] as const)
     if (values[name] !== undefined)
-      return usage(`--join and --${name} exclude each other: who joins is taken in as it comes`);
+      return refuseUsage(
+        `--join and --${name} exclude each other: who joins is taken in as it comes`,
+      );
   const task = launched.kind === 'task' ? launched.placement : null;
   const run = values['run-id'] ?? 'default';
   return { localMasters: 1, rank: null, size: 1, run, onHost: task?.localSize ?? 1 };
@@ -109,18 +107,18 @@ export const placeOfMaster = (values: FlagValues, launched: Launched): Place => 
   const { rank: rankGiven, size: sizeGiven } = values;
   const runGiven = values['run-id'];
   if (values.join === true) return placeOfJoiner(values, launched);
-  if (launched.kind === 'refused' && sizeGiven === undefined) return usage(launched.reason);
+  if (launched.kind === 'refused' && sizeGiven === undefined) return refuseUsage(launched.reason);
   const task = launched.kind === 'task' ? launched.placement : null;
   const size = sizeGiven ?? task?.size;
   if (size === undefined)
-    return usage(
+    return refuseUsage(
       'how many masters are there? Give --size N, or start this with srun, mpirun or alike',
     );
   // A launcher whose size differs from --size describes another run.
   const fits = task !== null && task.size === size ? task : null;
   const rank = rankGiven ?? fits?.rank ?? null;
   if (rank !== null && rank >= size)
-    return usage(`--rank ${rank} is not below the number of masters, ${size}`);
+    return refuseUsage(`--rank ${rank} is not below the number of masters, ${size}`);
   const run = runGiven ?? fits?.run ?? jobOf(launched) ?? 'default';
   return { localMasters: 1, rank, size, run, onHost: fits?.localSize ?? 1 };
 };
@@ -128,11 +126,11 @@ export const placeOfMaster = (values: FlagValues, launched: Launched): Place => 
 const placeOfRun = (parsed: Parsed, launched: Launched, host: HostFacts): Place => {
   const { values, given } = parsed;
   if (launched.kind === 'refused' && !given.has('masters'))
-    return usage(launched.reason.replace(/--size$/, '--masters'));
+    return refuseUsage(launched.reason.replace(/--size$/, '--masters'));
   if (launched.kind === 'task' && launched.placement.size > 1) {
     const { launcher, size } = launched.placement;
     if (given.has('masters') && values.masters !== size)
-      return usage(
+      return refuseUsage(
         `--masters ${values.masters} does not fit: ${launcher} started ${size} tasks, each of which is one master`,
       );
     return placeOfMaster(values, launched);
@@ -174,7 +172,7 @@ const checkGlob = (input: string | undefined, operands: readonly string[]): void
     return;
   const isAlike = extname(input) !== '' && extname(input) === extname(program);
   if (!isAlike && dirname(program) === '.') return;
-  usage(
+  refuseUsage(
     `${JSON.stringify(program)} stands before -- as if it were the command: ` +
       `the shell has expanded a pattern; write --input DIR --include 'PATTERN'`,
   );
@@ -182,10 +180,11 @@ const checkGlob = (input: string | undefined, operands: readonly string[]): void
 
 const tableOptionsOf = (values: FlagValues): TableOptions => {
   const { table, sheet, 'header-line': line, 'no-header': hasNoHeader = false } = values;
-  if (hasNoHeader && line !== undefined) usage('--no-header and --header-line exclude each other');
+  if (hasNoHeader && line !== undefined)
+    refuseUsage('--no-header and --header-line exclude each other');
   const header = hasNoHeader ? 'none' : line;
   if (table === undefined && (header ?? sheet) !== undefined)
-    usage('--no-header, --header-line and --sheet need --table');
+    refuseUsage('--no-header, --header-line and --sheet need --table');
   return { ...(header === undefined ? {} : { header }), ...(sheet === undefined ? {} : { sheet }) };
 };
 
@@ -198,7 +197,7 @@ export const sourcesOfItems = ({ values, operands, command: { name } }: Parsed):
     ...(table === undefined ? [] : ['--table']),
   ];
   if (given.length > 1)
-    return usage(`${given.join(' and ')} exclude each other: items come from one of them`);
+    return refuseUsage(`${given.join(' and ')} exclude each other: items come from one of them`);
   checkGlob(inputs.at(-1), operands);
   const options = tableOptionsOf(values);
   const plain = { inputs, values: null, command: operands, combinations: [] };
@@ -215,7 +214,7 @@ export const sourcesOfItems = ({ values, operands, command: { name } }: Parsed):
     from: 'file' in from ? { file: fileOf(from.file) } : from,
   }));
   if (sources.some(({ from }) => 'words' in from && from.words.length === 0))
-    return usage('a ::: is followed by no values');
+    return refuseUsage('a ::: is followed by no values');
   const spec: ValuesSpec = { kind: 'combinations', sources, endsWithNul };
   return { ...plain, values: spec, command: operands.slice(0, at), combinations };
 };
@@ -226,12 +225,12 @@ const checkNoInputs = (values: FlagValues, holdsJob: boolean): void => {
     (name) => (values[name] ?? false) !== false,
   );
   if (!holdsJob || narrows)
-    usage(
+    refuseUsage(
       'which inputs? Give --input with a directory or a list of paths, ' +
         '--each-line or --table with a file, or ::: and values after the command',
     );
   if (values.rerun === 'all' || values.rerun === 'changed')
-    usage(`--rerun ${values.rerun} needs the inputs: give the input options too`);
+    refuseUsage(`--rerun ${values.rerun} needs the inputs: give the input options too`);
 };
 
 export const inputOf = (inputs: readonly string[], directory: string): Settings['input'] => {
@@ -250,7 +249,7 @@ const masterOptionsOf = (
   const { values, command } = parsed;
   const isAgent = command.name === 'agent';
   if (isAgent && isColumn(values.timeout))
-    usage('--timeout: the items of an agent have no columns');
+    refuseUsage('--timeout: the items of an agent have no columns');
   const shutdownGraceMs = present(values['shutdown-grace'], '--shutdown-grace');
   const maxInterruptions = values['max-interruptions'];
   return {
@@ -300,13 +299,13 @@ export const settingsOf = (parsed: Parsed, launched: Launched, host: HostFacts):
   const items = sourcesOfItems(parsed);
   const { inputs } = items;
   if (isAgent && inputs.includes('-'))
-    return usage('--input - cannot be: standard input is the client’s');
+    return refuseUsage('--input - cannot be: standard input is the client’s');
   const isReadOnce =
     items.values !== null || (inputs.length > 0 && inputs.every((path) => path === '-'));
   if (values.watch === true && isReadOnce)
-    return usage('--watch needs a directory as --input: a list is read once');
+    return refuseUsage('--watch needs a directory as --input: a list is read once');
   if (values['watch-idle'] !== undefined && values.watch !== true)
-    return usage('--watch-idle says when --watch ends; give --watch too');
+    return refuseUsage('--watch-idle says when --watch ends; give --watch too');
   const outputAsTyped = present(values.output, '--output');
   const output = resolve(host.directory, outputAsTyped);
   const dir =

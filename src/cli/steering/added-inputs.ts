@@ -2,7 +2,7 @@
  * Finds the inputs of `add` on this host, as a run would. Files that the masters may not see are
  * copied into the job.
  */
-import { FlockstepError } from '../../records/errors.ts';
+import { refuseUsage } from '../../records/errors.ts';
 import { printable } from '../../records/text/words.ts';
 import type { FoundInput } from '../../ports/inputs.ts';
 import { silentLog, type Log } from '../../ports/log.ts';
@@ -39,8 +39,6 @@ export interface AddedInputs {
   readonly refused: number;
 }
 
-const usage = (text: string): FlockstepError => new FlockstepError('E_USAGE', text);
-
 const say = (text: string): void => void printMessage(`flockstep: ${printable(text)}\n`);
 
 const LOG: Log = { ...silentLog, info: (_, text) => say(text), warn: (_, text) => say(text) };
@@ -50,14 +48,14 @@ export const hostOf = (
 ): { readonly place: JobPlace; readonly host: HostOptions } => {
   const { inputs, values, command: words } = sourcesOfItems(parsed);
   if (inputs.length === 0 && values === null)
-    throw usage('add which inputs? Give --input, --each-line, --table, or ::: and values');
+    refuseUsage('add which inputs? Give --input, --each-line, --table, or ::: and values');
   if (words.length > 1)
-    throw usage(
+    refuseUsage(
       `add takes one kind of inputs and no command, but ${JSON.stringify(words[1])} follows`,
     );
   const place = placeOfJob(words[0], namedPlace(parsed));
   if (place.output === null)
-    throw usage('add needs the output directory of the job: give --output');
+    refuseUsage('add needs the output directory of the job: give --output');
   const flags = parsed.values;
   const host = {
     dir: place.dir,
@@ -102,7 +100,7 @@ const checkColumns = (
     ['', '/', '//', '.', '/.'].some((part) => command.includes(`{${name}${part}}`));
   const missing = columns.find((name) => !given.has(name) && isUsed(name));
   if (missing !== undefined && items.length > 0)
-    throw usage(
+    refuseUsage(
       `the command of the job uses the column ${JSON.stringify(missing)}, which these inputs lack`,
     );
 };

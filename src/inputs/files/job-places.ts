@@ -4,12 +4,14 @@
  * Such a directory is never recognised by its own name, only by what flockstep puts in it: the
  * marker, the stage directory, a coordination directory or the link to one, or a published result.
  */
-import { closeSync, constants, openSync, readdirSync, readSync } from 'node:fs';
+import { readdirSync } from 'node:fs';
 import { layout } from '../../records/layout.ts';
 import { STAGE_DIRECTORY, outputLayout } from '../../records/output-layout.ts';
 import { pathBelow } from '../../fs/file-names.ts';
 import { JOB_LINKS } from '../../fs/job-links.ts';
 import type { Listed } from '../../fs/listing.ts';
+import { READ_FLAGS } from '../../fs/read.ts';
+import { readHead } from '../../fs/tail.ts';
 
 /** The default coordination directory, inside the output directory. */
 export const COORDINATION_DIRECTORY = '.flockstep';
@@ -28,15 +30,8 @@ const FAN = /^[0-9a-f]{2}$/;
 const RESULT = /^[0-9a-f]{64}\.json$/;
 
 const headOf = (path: string | Buffer): string => {
-  const flags = constants.O_RDONLY | constants.O_NONBLOCK | constants.O_NOFOLLOW;
   try {
-    const descriptor = openSync(path, flags);
-    try {
-      const head = Buffer.alloc(HEAD_BYTES);
-      return head.toString('latin1', 0, readSync(descriptor, head, 0, HEAD_BYTES, 0));
-    } finally {
-      closeSync(descriptor);
-    }
+    return readHead(path, HEAD_BYTES, READ_FLAGS).toString('latin1');
   } catch {
     return '';
   }

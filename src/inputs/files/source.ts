@@ -1,10 +1,11 @@
 /** Classifies the arguments of `--input`: directories, list files, pipes and standard input. */
-import { closeSync, openSync, readSync, statSync, type Stats } from 'node:fs';
+import { statSync, type Stats } from 'node:fs';
 import { posix, resolve } from 'node:path';
 import type { Readable } from 'node:stream';
-import { FlockstepError, errnoOf, messageOf } from '../../records/errors.ts';
+import { errnoOf, messageOf, refuseUsage } from '../../records/errors.ts';
 import { shortened } from './entry.ts';
 import { LINE_BYTES_MAX, whyNoList } from '../lists/lines.ts';
+import { readHead } from '../../fs/tail.ts';
 
 interface Named {
   readonly path: string;
@@ -25,28 +26,18 @@ export type InputSource =
 /** The only device that is accepted, as an empty list. Any other device may never end. */
 const NO_LIST = '/dev/null';
 
-const refuse = (typed: string, why: string): never => {
-  throw new FlockstepError(
-    'E_USAGE',
-    `--input ${shortened(typed)}: ${why}; give a directory, a list file, or -`,
-  );
-};
+const refuse = (typed: string, why: string): never =>
+  refuseUsage(`--input ${shortened(typed)}: ${why}; give a directory, a list file, or -`);
 
 /** Checks the beginning of the file, so that a wrong file is refused before the masters meet. */
 const checkList = (typed: string, path: string, isNull: boolean): void => {
-  const head = Buffer.alloc(LINE_BYTES_MAX + 1);
-  let count: number;
+  let head: Buffer;
   try {
-    const descriptor = openSync(path, 'r');
-    try {
-      count = readSync(descriptor, head, 0, head.length, 0);
-    } finally {
-      closeSync(descriptor);
-    }
+    head = readHead(path, LINE_BYTES_MAX + 1);
   } catch (error) {
     return refuse(typed, messageOf(error));
   }
-  const why = whyNoList(head.subarray(0, count), isNull);
+  const why = whyNoList(head, isNull);
   if (why !== '') refuse(typed, `this is not a list of paths: ${why}`);
 };
 

@@ -1,5 +1,5 @@
 /** Loads and validates the lines, table rows or combinations that become items. */
-import { FlockstepError } from '../../records/errors.ts';
+import { FlockstepError, refuseUsage } from '../../records/errors.ts';
 import { Combinations, type ValueSource } from '../../records/items/combinations.ts';
 import { suspectPlaceholders } from '../../records/items/command.ts';
 import type { ItemNeeds } from '../../records/items/needs.ts';
@@ -49,10 +49,6 @@ const ITEM_CHARACTERS_MAX = 64 * 1024;
 const VALUES_MAX = 255;
 const BINARY_LINES = 'it is binary, or its lines end with a NUL character (--null)';
 
-const refuse = (why: string): never => {
-  throw new FlockstepError('E_USAGE', why);
-};
-
 interface Line {
   readonly line: number;
   readonly text: string;
@@ -68,7 +64,7 @@ const readLines = async (
 ): Promise<{ lines: Line[]; isGuessed: boolean }> => {
   const bytes = await readBytes(file, { endsWithNul, whyNoNul: BINARY_LINES, signal });
   const { text, isGuessed } = decode(bytes, shownAs(file));
-  if (!endsWithNul && text.includes('\0')) refuse(`${shownAs(file)}: ${BINARY_LINES}`);
+  if (!endsWithNul && text.includes('\0')) refuseUsage(`${shownAs(file)}: ${BINARY_LINES}`);
   const lines = (endsWithNul ? text.split('\0') : withNewlines(text).split('\n'))
     .map((each, at) => ({ line: at + 1, text: endsWithNul ? each : each.trimEnd() }))
     .filter((each) => each.text !== '');
@@ -125,11 +121,11 @@ const keyOf = (name: string): string => name.toLowerCase().replaceAll(/[\s_-]/g,
 const checkPlaceholders = (command: readonly string[], columns: readonly string[]): string[] => {
   const { unknown, hidden } = suspectPlaceholders(command, columns);
   for (const placeholder of hidden)
-    refuse(`{${placeholder}} is a directory and also the name of a column: rename the column`);
+    refuseUsage(`{${placeholder}} is a directory and also the name of a column: rename the column`);
   for (const placeholder of unknown) {
     const meant = columns.find((name) => keyOf(name) === keyOf(placeholder));
     if (meant !== undefined)
-      refuse(`the command says {${placeholder}}, and the column is called ${meant}`);
+      refuseUsage(`the command says {${placeholder}}, and the column is called ${meant}`);
   }
   return unknown.map((placeholder) => {
     const notice = `no column is called ${placeholder}: {${placeholder}} stays as it is`;
@@ -169,7 +165,7 @@ const loadTable = async (
     };
   } catch (error) {
     if (!(error instanceof FlockstepError)) throw error;
-    return refuse(`${shownAs(file)}: ${error.message}`);
+    return refuseUsage(`${shownAs(file)}: ${error.message}`);
   }
 };
 
@@ -187,7 +183,7 @@ const checkLinked = (one: LinkedSource, other: LinkedSource): string[] => {
     const otherLine = other.lines[at]?.line ?? line;
     if (otherLine === line) continue;
     const [empty, full] = line > otherLine ? [one, other] : [other, one];
-    refuse(
+    refuseUsage(
       `${empty.name}: line ${Math.min(line, otherLine)} is empty, and the linked ${full.name} ` +
         'has a value there: fill in the line or remove it',
     );
@@ -221,18 +217,20 @@ const loadCombinations = async (
     const values = source.lines.map(({ text }) => text);
     const at = values.findIndex((value) => whyNotValue(value) !== '');
     if (at >= 0)
-      refuse(`value ${at + 1} of source ${loaded.length + 1} ${whyNotValue(values[at] as string)}`);
+      refuseUsage(
+        `value ${at + 1} of source ${loaded.length + 1} ${whyNotValue(values[at] as string)}`,
+      );
     loaded.push({ isLinked, values });
   }
-  if (loaded.length > VALUES_MAX) refuse(`${loaded.length} sources, more than ${VALUES_MAX}`);
+  if (loaded.length > VALUES_MAX) refuseUsage(`${loaded.length} sources, more than ${VALUES_MAX}`);
   const longest = loaded.map(({ values }) =>
     values.reduce((most, value) => (value.length > most.length ? value : most), ''),
   );
   const why = whyNotItem(longest);
-  if (why !== '') refuse(`a combination ${why}`);
+  if (why !== '') refuseUsage(`a combination ${why}`);
   const combinations = new Combinations(loaded);
   const { size } = combinations;
-  if (size > ITEMS_MAX) refuse(`${size} combinations, more than ${ITEMS_MAX}`);
+  if (size > ITEMS_MAX) refuseUsage(`${size} combinations, more than ${ITEMS_MAX}`);
   return {
     columns: loaded.map((_, at) => String(at + 1)),
     *entries() {
@@ -267,10 +265,10 @@ export const checkNeeds = (
     needs.of(columns.map((name, at) => ({ name, value: values[at] ?? '' })));
   const blank = read([]);
   if ('refusal' in blank && columns.length > 0)
-    refuse(`${file}${blank.refusal} among ${columns.join(', ')}`);
+    refuseUsage(`${file}${blank.refusal} among ${columns.join(', ')}`);
   for (const entry of entries()) {
     const found = 'values' in entry ? read(entry.values) : {};
     const line = entry.line === undefined ? '' : `line ${entry.line}: `;
-    if ('refusal' in found) refuse(`${file}${line}${String(found.refusal)}`);
+    if ('refusal' in found) refuseUsage(`${file}${line}${String(found.refusal)}`);
   }
 };

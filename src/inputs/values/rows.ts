@@ -1,5 +1,5 @@
 /** The rows of a table before its header is known, from separated text or from a workbook. */
-import { FlockstepError } from '../../records/errors.ts';
+import { refuseUsage } from '../../records/errors.ts';
 import { shortened } from '../files/entry.ts';
 
 export interface Row {
@@ -10,9 +10,7 @@ export interface Row {
   readonly typedQuotes?: readonly number[];
 }
 
-export const refuseLine = (line: number, why: string): never => {
-  throw new FlockstepError('E_USAGE', `line ${line}: ${why}`);
-};
+export const refuseLine = (line: number, why: string): never => refuseUsage(`line ${line}: ${why}`);
 
 export const quoted = (text: string): string => JSON.stringify(shortened(text));
 

@@ -6,13 +6,14 @@
  * header causes a notice.
  */
 import { randomUUID } from 'node:crypto';
-import { FlockstepError } from '../../records/errors.ts';
+import { refuseUsage } from '../../records/errors.ts';
 import { PLACE } from '../../records/items/values.ts';
 import { findHeader, isComment } from './header.ts';
 import { countOf, isEmpty, quoted, refuseLine as refuse, widthOf, type Row } from './rows.ts';
 import { splitRows } from './separated.ts';
 import { wellFormed, withNewlines } from './text.ts';
 import { readSheet } from './workbook.ts';
+import { parseJson } from '../../records/text/json.ts';
 
 export interface TableOptions {
   /** The line that has the names of the columns, or 'none'. It is detected if this is left out. */
@@ -152,13 +153,9 @@ const objectOf = (line: string): Record<string, unknown> | null => {
   const marked = line.replaceAll(STRING_OR_NUMBER, (found) =>
     found.startsWith('"') ? found : `"${MARK}${found}"`,
   );
-  try {
-    const value: unknown = JSON.parse(marked);
-    const isObject = typeof value === 'object' && value !== null && !Array.isArray(value);
-    return isObject ? (value as Record<string, unknown>) : null;
-  } catch {
-    return null;
-  }
+  const value = parseJson(marked);
+  const isObject = typeof value === 'object' && value !== null && !Array.isArray(value);
+  return isObject ? (value as Record<string, unknown>) : null;
 };
 
 const cellOf = (value: unknown): string => {
@@ -209,10 +206,6 @@ const gapsOf = ({ columns, rows }: Table): string[] => {
   return [`line ${first.line} has no value for ${names.join(', ')}${more}`];
 };
 
-const refuseOption = (why: string): never => {
-  throw new FlockstepError('E_USAGE', why);
-};
-
 const parseTable = async (
   content: string | Buffer,
   { header, sheet }: TableOptions,
@@ -221,7 +214,7 @@ const parseTable = async (
   const firstLine = typeof header === 'number' ? header : 1;
   if (typeof content !== 'string')
     return tableOf(await readSheet(content, sheet, firstLine), header, command);
-  if (sheet !== undefined) refuseOption('it is no .xlsx file, so --sheet does not apply');
+  if (sheet !== undefined) refuseUsage('it is no .xlsx file, so --sheet does not apply');
   const begin = content.trimStart();
   if (begin.includes('\0')) refuse(1, BINARY_TABLE);
   if (/^\[\s*[[{\]]/.test(begin)) refuse(1, 'a JSON array: write each of its objects on a line');
@@ -230,7 +223,7 @@ const parseTable = async (
   const isJson = begin.startsWith('{') || /^.*(?:\r\n?|\n)\{ *"/.test(begin);
   if (!isJson) return tableOf(splitRows(content, firstLine), header, command);
   if (header !== undefined)
-    refuseOption('JSON Lines have no header, so --no-header and --header-line do not apply');
+    refuseUsage('JSON Lines have no header, so --no-header and --header-line do not apply');
   return readJsonLines(withNewlines(content));
 };
 

@@ -5,7 +5,13 @@
 import { constants, isAscii, isUtf8 } from 'node:buffer';
 import { createReadStream, statSync } from 'node:fs';
 import { addAbortSignal, type Readable } from 'node:stream';
-import { FlockstepError, errnoOf, messageOf, storeError } from '../../records/errors.ts';
+import {
+  FlockstepError,
+  errnoOf,
+  messageOf,
+  storeError,
+  refuseUsage,
+} from '../../records/errors.ts';
 import { shortened } from '../files/entry.ts';
 import { openPipe } from '../lists/list.ts';
 import { decodeWindows1252, markedEncoding, toUtf8 } from '../encoding.ts';
@@ -32,9 +38,7 @@ export interface Decoded {
   readonly isGuessed: boolean;
 }
 
-const refuse = (what: string, why: string): never => {
-  throw new FlockstepError('E_USAGE', `${shortened(what)}: ${why}`);
-};
+const refuse = (what: string, why: string): never => refuseUsage(`${shortened(what)}: ${why}`);
 
 /** The first line that is not UTF-8, if another line has valid non-ASCII UTF-8. Otherwise 0. */
 const firstMixedLine = (bytes: Buffer): number => {

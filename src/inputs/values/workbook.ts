@@ -5,7 +5,7 @@
  * most 15 digits, and dates follow ISO 8601. The libraries are loaded only when a workbook is read.
  */
 import { randomUUID } from 'node:crypto';
-import { FlockstepError, messageOf } from '../../records/errors.ts';
+import { FlockstepError, messageOf, refuseUsage } from '../../records/errors.ts';
 import { shortened } from '../files/entry.ts';
 import { countOf, quoted, refuseLine, type Row } from './rows.ts';
 import { wellFormed } from './text.ts';
@@ -32,10 +32,6 @@ interface Sheet {
   readonly name: string;
   readonly rows: Row[];
 }
-
-const refuse = (why: string): never => {
-  throw new FlockstepError('E_USAGE', why);
-};
 
 const beginsWith = (bytes: Buffer, mark: Buffer): boolean =>
   bytes.subarray(0, mark.length).equals(mark);
@@ -65,7 +61,7 @@ const repairSheet = (xml: string): string => {
     const column = Buffer.from(letters).reduce((sum, code) => 26 * sum + code - 64, 0);
     [height, width] = [Math.max(height, Number(row)), Math.max(width, column)];
     if (height * width > CELLS_MAX)
-      refuse(`a sheet spans more than ${CELLS_MAX} cells, as far as cell ${letters}${row}`);
+      refuseUsage(`a sheet spans more than ${CELLS_MAX} cells, as far as cell ${letters}${row}`);
     return repairCell(prefix, attributes, content);
   });
 };
@@ -76,16 +72,16 @@ const prepare = async (bytes: Buffer): Promise<Uint8Array> => {
   let unpackedBytes = 0;
   const files = unzipSync(bytes, {
     filter: ({ name, originalSize }) => {
-      if (name === 'content.xml') refuse(`.ods files cannot be read: ${SAVE_AGAIN}`);
+      if (name === 'content.xml') refuseUsage(`.ods files cannot be read: ${SAVE_AGAIN}`);
       if (!/^xl\/.*\.xml(?:\.rels)?$/.test(name)) return false;
       unpackedBytes += originalSize;
       if (unpackedBytes > UNPACKED_BYTES_MAX)
-        refuse(`it unpacks to more than ${UNPACKED_BYTES_MAX} bytes: save the table as CSV`);
+        refuseUsage(`it unpacks to more than ${UNPACKED_BYTES_MAX} bytes: save the table as CSV`);
       return true;
     },
   });
   if (files['xl/workbook.xml'] === undefined)
-    refuse(`it is a ZIP archive, but no .xlsx file: ${SAVE_AGAIN}`);
+    refuseUsage(`it is a ZIP archive, but no .xlsx file: ${SAVE_AGAIN}`);
   for (const [name, content] of Object.entries(files))
     if (name.startsWith('xl/worksheets/'))
       files[name] = Buffer.from(repairSheet(Buffer.from(content).toString()));
@@ -116,7 +112,7 @@ const cellText = (value: unknown): string => {
 
 const readSheets = async (bytes: Buffer): Promise<Sheet[]> => {
   if (!beginsWith(bytes, ZIP))
-    refuse(`.xls files and workbooks with a password cannot be read: ${SAVE_AGAIN}`);
+    refuseUsage(`.xls files and workbooks with a password cannot be read: ${SAVE_AGAIN}`);
   const { default: readWorkbook } = await import('read-excel-file/universal');
   try {
     const options = { trim: false, parseNumber: numberText };
@@ -130,7 +126,7 @@ const readSheets = async (bytes: Buffer): Promise<Sheet[]> => {
   } catch (error) {
     if (error instanceof FlockstepError) throw error;
     const cause = shortened(messageOf(error)).replaceAll(/\s+/g, ' ');
-    return refuse(`it cannot be read as a workbook (${cause}): ${SAVE_AGAIN}`);
+    return refuseUsage(`it cannot be read as a workbook (${cause}): ${SAVE_AGAIN}`);
   }
 };
 
@@ -141,10 +137,10 @@ const chooseSheet = (sheets: readonly Sheet[], wanted: string | undefined): Shee
     return (
       sheets.find(({ name }) => name === wanted) ??
       sheets.find((_, at) => String(at + 1) === wanted) ??
-      refuse(`no sheet is called ${quoted(wanted)}; its sheets are ${namesOf(sheets)}`)
+      refuseUsage(`no sheet is called ${quoted(wanted)}; its sheets are ${namesOf(sheets)}`)
     );
   const used = sheets.filter(({ rows }) => rows.length > 0);
-  if (used.length > 1) refuse(`choose one of its sheets with --sheet: ${namesOf(used)}`);
+  if (used.length > 1) refuseUsage(`choose one of its sheets with --sheet: ${namesOf(used)}`);
   return used[0];
 };
 

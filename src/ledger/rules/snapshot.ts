@@ -32,6 +32,7 @@ import { emptyShard, indexOf, type ItemIndex, type ShardState } from './ledger.t
 import { MARK_BYTES } from './row-mark.ts';
 import { segmentStart } from '../../records/segment.ts';
 import { upgradeDoneRows, type DoneRows } from '../../records/legacy/snapshot-rows.ts';
+import { parseJson } from '../../records/text/json.ts';
 
 export { SNAPSHOT };
 
@@ -276,12 +277,8 @@ const restoreRows = (state: ShardState, { rows, hasRecords }: DoneRows): string 
 };
 
 const restoreItem = (state: ShardState, text: string): string => {
-  let line: unknown;
-  try {
-    line = JSON.parse(text);
-  } catch {
-    return 'a line is not whole JSON';
-  }
+  const line = parseJson(text);
+  if (line === undefined) return 'a line is not whole JSON';
   if (!isSnapshotItem(line)) return `a line is malformed: ${whySnapshotItem()}`;
   const { item, ...entry } = line;
   if (indexesOf(state).some((index) => index.has(item))) return `it names ${item} twice`;

@@ -60,7 +60,6 @@ import {
 } from './records.ts';
 import { describeJournal, describeLife, describeOutbox } from './journal.ts';
 import {
-  parseJson,
   describeSchemaless,
   describeMarker,
   describeLog,
@@ -77,6 +76,7 @@ import { CALL_COMMIT } from '../../records/generated/call-commit.ts';
 import { CALL_LIFE } from '../../records/generated/call-life.ts';
 import { CALL_SNAPSHOT } from '../../records/generated/call-snapshot.ts';
 import { COVERAGE } from '../../records/generated/coverage.ts';
+import { parseJson } from '../../records/text/json.ts';
 
 /** Larger files are not read. The largest record is a journal with many sessions. */
 export const INSPECT_BYTES_MAX = 256 * 1024 * 1024;

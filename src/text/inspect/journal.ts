@@ -22,6 +22,7 @@ import {
   type Description,
 } from './inspection.ts';
 import { plural } from '../../records/text/words.ts';
+import { parseJson } from '../../records/text/json.ts';
 
 export const describeLife = (life: CallLife, context: InspectContext): Description => {
   const named = /^([1-9][0-9]{0,9})\.json$/.exec(context.name)?.[1];
@@ -107,32 +108,14 @@ export const describeJournal = (bytes: Uint8Array): Description => {
   };
 };
 
-interface Pair {
-  readonly epoch: string;
-  readonly endpoint: string;
-  readonly peer: string;
-}
-
-/** The endpoints of an outbox, from its last session line. */
-const pairOf = (lines: readonly string[]): Pair | null => {
-  for (const line of lines.toReversed()) {
-    try {
-      const value: unknown = JSON.parse(line);
-      if (isCallOutboxSession(value))
-        return { epoch: value.epoch, endpoint: value.from, peer: value.to };
-    } catch {
-      // `recoverOutbox` reports damaged lines.
-    }
-  }
-  return null;
-};
-
 export const describeOutbox = (bytes: Uint8Array, context: InspectContext): Description => {
   const { lines, isCut } = readSegment(bytes);
-  const pair = pairOf(lines);
-  const whose = pair === null ? 'of a requester' : `of ${pair.endpoint} for calls to ${pair.peer}`;
+  // `recoverOutbox` reports damaged lines.
+  const last = lines.map(parseJson).findLast((line) => isCallOutboxSession(line));
+  const { epoch = '', from: endpoint = '', to: peer = '' } = last ?? {};
+  const whose = last === undefined ? 'of a requester' : `of ${endpoint} for calls to ${peer}`;
   const facts = linesFacts(lines, isCut);
-  const recovered = recoverOutbox(pair ?? { epoch: '', endpoint: '', peer: '' }, lines, isCut);
+  const recovered = recoverOutbox({ epoch, endpoint, peer }, lines, isCut);
   if (recovered.kind === 'fresh')
     return {
       headline: `${whose}: nothing to go on with`,

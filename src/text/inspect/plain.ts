@@ -9,15 +9,7 @@ import { isLogRecord, type LogRecord } from '../../records/generated/log-record.
 import { isNote, type Note } from '../../records/generated/note.ts';
 import { fact, short, tally, type InspectContext, type Description } from './inspection.ts';
 import { plural } from '../../records/text/words.ts';
-
-/** Undefined if the text is not JSON. */
-export const parseJson = (text: string): unknown => {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
-  }
-};
+import { parseJson } from '../../records/text/json.ts';
 
 export const textOf = (bytes: Uint8Array): string =>
   Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength).toString('utf8');
