@@ -31,62 +31,40 @@ import { top } from './commands/top.ts';
 import { verify } from './commands/verify.ts';
 import { why } from './commands/why.ts';
 import { exactArguments, exactEnvironment } from '../fs/process/raw-bytes.ts';
+import { version } from './version.ts';
 
-const perform = async (parsed: Parsed): Promise<number> => {
-  const { values, operands } = parsed;
-  switch (parsed.command.name) {
-    case 'explain':
-      return explain(operands[0], values.json ?? false);
-    case 'completion':
-      return completion(operands[0]);
-    case 'qualify':
-      return qualify(parsed);
-    case 'doctor':
-      return doctor(operands[0] ?? '', parsed);
-    case 'verify':
-      return verify(parsed);
-    case 'inspect':
-      return inspectFiles(parsed);
-    case 'logs':
-      return logs(parsed);
-    case 'results':
-      return results(parsed);
-    case 'report':
-      return report(parsed);
-    case 'status':
-      return status(parsed);
-    case 'top':
-      return top(parsed);
-    case 'why':
-      return why(parsed);
-    case 'stop':
-      return stop(parsed);
-    case 'pause':
-    case 'resume':
-      return pauseOrResume(parsed);
-    case 'cancel':
-      return cancel(parsed);
-    case 'add':
-      return add(parsed);
-    case 'leases':
-      return leases(parsed);
-    case 'gc':
-      return gc(parsed);
-    case 'agent':
-      return agent(parsed);
-    case 'submit':
-      return submit(parsed);
-    case 'wait':
-      return wait(parsed);
-    default:
-      return values.allocation === undefined ? runOrMaster(parsed) : inAllocation(parsed);
-  }
+type Perform = (parsed: Parsed) => Promise<number>;
+
+/** By name. Every other command runs masters. */
+const COMMANDS: Readonly<Record<string, Perform>> = {
+  add,
+  agent,
+  cancel,
+  completion,
+  doctor,
+  explain,
+  gc,
+  inspect: inspectFiles,
+  leases,
+  logs,
+  pause: pauseOrResume,
+  qualify,
+  report,
+  results,
+  resume: pauseOrResume,
+  status,
+  stop,
+  submit,
+  top,
+  verify,
+  wait,
+  why,
 };
 
-const codeOf = async (
-  words: readonly string[],
-  version: () => Promise<string>,
-): Promise<number> => {
+const runMasters: Perform = (parsed) =>
+  parsed.values.allocation === undefined ? runOrMaster(parsed) : inAllocation(parsed);
+
+const codeOf = async (words: readonly string[]): Promise<number> => {
   tolerateClosedPipes();
   try {
     if (words.length === 0) {
@@ -95,23 +73,21 @@ const codeOf = async (
     }
     const result = parse(exactArguments(words), exactEnvironment());
     if (result.kind === 'version') {
-      await printData(await version());
+      await printData(`flockstep ${version()}\n`);
       return 0;
     }
     if (result.kind === 'help') {
       await printData(helpFor(result, process.stdout.columns));
       return 0;
     }
+    const perform = COMMANDS[result.parsed.command.name] ?? runMasters;
     return await perform(result.parsed);
   } catch (error) {
     return reportFailure(error);
   }
 };
 
-export const answer = async (
-  words: readonly string[],
-  version: () => Promise<string>,
-): Promise<never> =>
+export const answer = async (words: readonly string[]): Promise<never> =>
   // Exits explicitly, because an open handle (a watcher, a timer) must not keep a finished command
   // alive.
-  exitWith(await finishOutput(await codeOf(words, version)));
+  exitWith(await finishOutput(await codeOf(words)));

@@ -9,11 +9,4 @@ honourNohup();
 /** These commands must exit with 75 on a stop signal, even while they are loading. */
 if (/^(run|explore|master|agent|qualify)$/.test(process.argv[2] ?? '')) holdStopSignals();
 
-const version = async (): Promise<string> => {
-  const { readFileSync } = await import('node:fs');
-  const file = new URL('../../../package.json', import.meta.url);
-  const manifest = JSON.parse(readFileSync(file, 'utf8')) as { version: string };
-  return `flockstep ${manifest.version}\n`;
-};
-
-await (await import('./answer.ts')).answer(process.argv.slice(2), version);
+await (await import('./answer.ts')).answer(process.argv.slice(2));

@@ -19,6 +19,7 @@ import { isClosedPipe, syncData, writeAll } from '../fs/user-files.ts';
 import { jsonText, wrap } from '../text/format.ts';
 import { printable } from '../records/text/words.ts';
 import { mostSevere } from './flags/exit-statuses.ts';
+import type { FlagValues } from './flags/flags.ts';
 
 const writeFailures = new Set<FlockstepError>();
 
@@ -97,6 +98,15 @@ export const DATA = { stdout: new DataStream('stdout'), stderr: new DataStream('
 export const printData = (text: string | Uint8Array): Promise<void> => DATA.stdout.write(text);
 /** One object as one line. */
 export const printJson = (value: object): Promise<void> => printData(`${jsonText(value)}\n`);
+/** Prints a command's record as JSON or as text. Resolves to its exit status. */
+export const printRecord = async <T extends { readonly exitCode: number }>(
+  record: T,
+  { json = false }: Pick<FlagValues, 'json'>,
+  textOf: (record: T) => string,
+): Promise<number> => {
+  await (json ? printJson(record) : printData(textOf(record)));
+  return record.exitCode;
+};
 /** For a command that continues if standard output cannot be written, and fails at its end. */
 export const printJsonOrNoteFailure = (value: object): Promise<void> =>
   printJson(value).catch(noteWriteFailure);

@@ -20,7 +20,7 @@ import type { ShardState } from '../ledger/rules/ledger.ts';
 import { isBell } from '../members/bell.ts';
 import { invitationPath, invitationsIn } from '../members/invitation.ts';
 import { PeerRegister } from '../members/peers.ts';
-import { isAlive, watchForLife } from './liveness.ts';
+import { isAlive, watchForLife, incarnationsIn } from './liveness.ts';
 import { findJob } from './open.ts';
 
 export interface Survey {
@@ -36,12 +36,6 @@ export interface Survey {
   /** The ledger of the latest view's epoch; null if it has none. */
   readonly states: readonly ShardState[] | null;
 }
-
-const incarnationsIn = (directory: SharedDirectory, path: string): string[] =>
-  (directory.listFresh(path) ?? [])
-    .filter((name) => name.endsWith('.json'))
-    .map((name) => name.slice(0, -5))
-    .filter(isIncarnation);
 
 /** Waits up to one TTL; less if every register changes or says that its master has ended. */
 export const survey = async (directory: RealDirectory, memberTtlMs: number): Promise<Survey> => {

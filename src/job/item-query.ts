@@ -1,6 +1,10 @@
 /** Finds the items that a user's query means: by name or its last part, values, position or id. */
 import type { ShardState } from '../ledger/rules/ledger.ts';
 import type { ItemState, Parameters } from '../records/items/item.ts';
+import { refuseUsage } from '../records/errors.ts';
+import { printable } from '../records/text/words.ts';
+import { hashFile } from '../fs/content.ts';
+import type { ItemResult } from './item-result.ts';
 
 export const ID_CHARACTERS_MIN = 4;
 
@@ -34,7 +38,9 @@ const hasFirstValues = (query: string, parameters: Parameters): boolean => {
 };
 
 /** The searchable fields. The ledger drops several once an item is done; its result keeps them. */
-export type Searchable = Partial<Pick<ItemState, 'name' | 'content' | 'parameters' | 'origin'>>;
+export type Searchable = Partial<
+  Pick<ItemState, 'name' | 'content' | 'parameters'> & Pick<ItemResult, 'origin'>
+>;
 
 type Matcher = (query: string, item: string, known: Searchable) => boolean;
 
@@ -75,3 +81,35 @@ export const findItems = (states: readonly ShardState[], query: string): readonl
     states.flatMap(({ items }) => [...items].filter(([, { phase }]) => phase !== 'withdrawn')),
     query,
   );
+
+/** Of the results that a query fits, those of the last run come first, then the latest contents. */
+export const findResults = (
+  results: readonly ItemResult[],
+  query: string,
+): readonly FoundItem<ItemResult>[] => {
+  const found = findAmong(
+    results.map((result) => [result.item, result] as const),
+    query,
+  );
+  const preferred = [
+    found.filter(({ state }) => state.current),
+    found.filter(({ state }) => !state.superseded),
+  ];
+  return preferred.find(({ length }) => length > 0) ?? found;
+};
+
+/** The content digest of the file at `path`; null if it is not a readable file. */
+export const idOfFile = async (path: string): Promise<string | null> => {
+  const found = await hashFile(path, { maxBytes: Number.MAX_SAFE_INTEGER, follow: true });
+  return found.kind === 'content' ? found.sha256 : null;
+};
+
+const NAMES_SHOWN = 3;
+
+/** `names` has one entry for each item that the quoted query fits. */
+export function refuseAmbiguous(quoted: string, names: readonly string[]): never {
+  const shown = names.slice(0, NAMES_SHOWN).map(printable).join(', ');
+  refuseUsage(
+    `${names.length} items fit ${quoted}: ${shown}${names.length > NAMES_SHOWN ? ' …' : ''}`,
+  );
+}

@@ -15,14 +15,13 @@ import { openForReading } from '../storage/open.ts';
 import { outputLayout } from '../records/output-layout.ts';
 import {
   lastLineOfResult,
-  openResult,
-  RESULT_BYTES_MAX,
   summaryStreamOf,
+  inlineBytesOf,
   type Result,
 } from '../records/result.ts';
 import { fieldsOf } from './fields.ts';
 import type { ResultField } from './item-result.ts';
-import { readTables } from './result-tables.ts';
+import { readTables, readResultFile } from './result-tables.ts';
 
 const TAIL_BYTES = TAIL_BYTES_MAX + MARKER_BYTES_MAX;
 
@@ -70,9 +69,9 @@ const wholeLineOfCut = (kept: Uint8Array): string | null =>
 
 /** The uncut last line of standard output; null if it was not kept whole, or is too long. */
 const wholeLastLine = (root: string, { stdout }: Result): string | null => {
-  const { file, sha256, truncated, text, base64 } = stdout;
+  const { file, sha256, truncated } = stdout;
   if (file === undefined) {
-    const bytes = text === null ? Buffer.from(base64 ?? '', 'base64') : Buffer.from(text);
+    const bytes = inlineBytesOf(stdout);
     return truncated ? wholeLineOfCut(bytes) : wholeLineOf({ bytes, isAll: true });
   }
   const path = join(root, outputLayout.file(file.sha256));
@@ -105,11 +104,10 @@ export class LastLines {
 
   /** `noted` is the ledger's line. It is used unless the record's output is truncated. */
   at(path: string, noted?: string): string {
-    const bytes = this.readsFiles ? this.output.readFresh(path, RESULT_BYTES_MAX) : null;
-    const opened = bytes === null ? null : openResult(bytes);
-    if (opened?.ok !== true) return noted ?? '';
-    const isTruncated = summaryStreamOf(opened.value).truncated === true;
-    return noted === undefined || isTruncated ? this.of(opened.value) : noted;
+    const result = this.readsFiles ? readResultFile(this.output, path) : null;
+    if (result === null) return noted ?? '';
+    const isTruncated = summaryStreamOf(result).truncated === true;
+    return noted === undefined || isTruncated ? this.of(result) : noted;
   }
 
   fieldsOf(result: Result): readonly ResultField[] {
@@ -118,9 +116,8 @@ export class LastLines {
 
   /** Empty while the record at `path` is still that of an attempt before `token`. */
   fieldsAt(path: string, token: number): readonly ResultField[] {
-    const bytes = this.readsFields ? this.output.readFresh(path, RESULT_BYTES_MAX) : null;
-    const opened = bytes === null ? null : openResult(bytes);
-    return opened?.ok === true && opened.value.token === token ? this.fieldsOf(opened.value) : [];
+    const result = this.readsFields ? readResultFile(this.output, path) : null;
+    return result?.token === token ? this.fieldsOf(result) : [];
   }
 }
 
@@ -134,11 +131,10 @@ const recordsOf = function* ({ output, epoch, items }: Failures): Generator<Resu
   const directory = openForReading(output);
   const missing = new Set(items);
   for (const item of items) {
-    const bytes = directory.readFresh(outputLayout.failure(item), RESULT_BYTES_MAX);
-    const opened = bytes === null ? null : openResult(bytes);
-    if (opened?.ok !== true) continue;
+    const result = readResultFile(directory, outputLayout.failure(item));
+    if (result === null) continue;
     missing.delete(item);
-    yield opened.value;
+    yield result;
   }
   if (missing.size === 0) return;
   for (const { result } of readTables(directory, epoch, 'failures'))

@@ -27,6 +27,7 @@ import { BEAT_MS_MAX, nextPollMs } from '../members/rules/pace.ts';
 import type { Frame, Overview, View } from '../records/record-kinds.ts';
 import { overviewPauseMs, readOverview, type SeenOverview } from '../master/overview.ts';
 import { PeerRegister } from '../members/peers.ts';
+import { isIncarnation } from '../records/ids.ts';
 
 const POLL_MS = 250;
 /** The first polls are this frequent, because a user is waiting. */
@@ -49,6 +50,12 @@ const STOPPED_MS = 200;
 const ROOT_ALONE_MS = 1_000;
 /** A member is dead if root has not seen it for this many heartbeats, and for `BUSY_MS`. */
 const SILENT_BEATS = 3;
+
+export const incarnationsIn = (directory: SharedDirectory, path: string): string[] =>
+  (directory.listFresh(path) ?? [])
+    .filter((name) => name.endsWith('.json'))
+    .map((name) => name.slice(0, -5))
+    .filter(isIncarnation);
 
 /** Ignores a damaged register: if it stays damaged, it counts as one that is no longer written. */
 export const pollQuietly = (register: PeerRegister): void => {

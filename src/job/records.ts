@@ -29,17 +29,14 @@ const writtenAt = (directory: RealDirectory, path: string): number | null => {
 const numbered = <T extends { digest: string; epoch: string }>(
   directory: RealDirectory,
   epoch: string,
-  {
-    folder,
-    pathOf,
-    kind,
-  }: { folder: string; pathOf: (number: number) => string; kind: RecordKind<T> },
+  folder: string,
+  kind: RecordKind<T>,
 ): Dated<T>[] =>
   (directory.listFresh(folder) ?? [])
     .flatMap((name) => (/^[1-9][0-9]{0,15}\.json$/.test(name) ? [Number.parseInt(name, 10)] : []))
     .toSorted((a, b) => a - b)
     .flatMap((number) => {
-      const path = pathOf(number);
+      const path = `${folder}/${number}.json`;
       const opened = readRecordOnce(directory, path, kind);
       if (!opened.ok || opened.value.epoch !== epoch) return [];
       return [{ record: opened.value, at: writtenAt(directory, path) }];
@@ -63,22 +60,14 @@ const evidenceOf = (directory: RealDirectory, epoch: string): Dated<Evidence>[] 
 export const recordsOf = (
   directory: RealDirectory,
   epoch: string,
-): Omit<JobRecords, 'losses'> & { readonly commands: readonly string[] } => {
-  const rounds = { folder: layout.rounds(epoch), kind: ROUND };
-  return {
-    views: numbered(directory, epoch, { folder: layout.views, pathOf: layout.view, kind: VIEW }),
-    aborts: numbered(directory, epoch, {
-      folder: layout.aborts,
-      pathOf: layout.abort,
-      kind: ABORT,
-    }),
-    evidence: evidenceOf(directory, epoch),
-    commands: numbered(directory, epoch, {
-      ...rounds,
-      pathOf: (round) => layout.round(epoch, round),
-    }).map(({ record }) => record.command),
-  };
-};
+): Omit<JobRecords, 'losses'> & { readonly commands: readonly string[] } => ({
+  views: numbered(directory, epoch, layout.views, VIEW),
+  aborts: numbered(directory, epoch, layout.aborts, ABORT),
+  evidence: evidenceOf(directory, epoch),
+  commands: numbered(directory, epoch, layout.rounds(epoch), ROUND).map(
+    ({ record }) => record.command,
+  ),
+});
 
 /** A record with the modification time of its file; null if unknown. */
 export interface Dated<T> {

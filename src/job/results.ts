@@ -23,7 +23,7 @@ import { isSelected } from '../ledger/rules/selection.ts';
 import { supersededAmong } from '../records/items/superseded.ts';
 import { placeOf, valuesOf } from '../records/items/values.ts';
 import type { Ending } from '../ledger/endings.ts';
-import { isLaterAttempt, readAllResults, readTables } from './result-tables.ts';
+import { readAllResults, readTables, latestOf } from './result-tables.ts';
 import { readSources } from '../ledger/selection/source-catalog.ts';
 import { LastLines } from './last-lines.ts';
 import { findJob, type JobReader, type JobReaderOptions } from './open.ts';
@@ -142,18 +142,13 @@ const markSuperseded = (
 
 /** The latest attempt of each item, from `results/` and `failures/` alone. */
 const readOutput = (root: string, lastLines: LastLines): ItemResult[] => {
-  const latest = new Map<string, ItemResult>();
-  const attempts = new Map<string, { epoch: string; token: number; startedAt: number }>();
-  for (const { result, path } of readAllResults(openForReading(root))) {
-    const { item, reason, epoch, token, startedAt = 0 } = result;
-    const known = attempts.get(item);
-    if (known !== undefined && isLaterAttempt(known, result)) continue;
-    attempts.set(item, { epoch, token, startedAt });
+  const latest = latestOf(readAllResults(openForReading(root)), ({ result, path }) => {
+    const { item, reason } = result;
     const about = { ...(reason === undefined ? {} : { reason }), last: lastLines.of(result) };
     const status = reason === undefined ? 'done' : 'failed';
     const ending = { result: attemptIn(result), ...about };
-    latest.set(item, resultOf(item, { status, path, ending, fields: lastLines.fieldsOf(result) }));
-  }
+    return resultOf(item, { status, path, ending, fields: lastLines.fieldsOf(result) });
+  });
   return markSuperseded([...latest.values()]);
 };
 

@@ -10,7 +10,7 @@ import type { RealDirectory } from '../fs/directory.ts';
 import { RealClock } from '../fs/process/clock.ts';
 import { PeerRegister } from '../members/peers.ts';
 import { readRecordOnce } from '../ports/record-reader.ts';
-import { isAlive, pollQuietly, watchForLife } from './liveness.ts';
+import { isAlive, pollQuietly, watchForLife, incarnationsIn } from './liveness.ts';
 import type { JobReader } from './open.ts';
 import type { JobState } from './state.ts';
 
@@ -132,9 +132,7 @@ export const arrivedMasters = async (
 ): Promise<WhyFacts['arrived']> => {
   const clock = new RealClock();
   const members = new Set((view?.members ?? []).map(({ incarnation }) => incarnation));
-  const registers = (directory.listFresh(layout.registers) ?? [])
-    .filter((name) => /^[0-9a-f]{32}\.json$/.test(name))
-    .map((name) => name.slice(0, -'.json'.length))
+  const registers = incarnationsIn(directory, layout.registers)
     .filter((incarnation) => !members.has(incarnation))
     .slice(0, ARRIVED_MAX)
     .map((incarnation) => new PeerRegister(directory, clock, incarnation));

@@ -232,13 +232,15 @@ export const parseInlineResult = (sealed: string): Result | null => {
 export const summaryStreamOf = (result: Result): Result['stdout'] | Result['stderr'] =>
   result.reason === undefined || result.stderr.bytes === 0 ? result.stdout : result.stderr;
 
+/** The part of an output that the record itself holds. */
+export const inlineBytesOf = ({ text, base64 }: Result['stdout' | 'stderr']): Buffer =>
+  typeof text === 'string' ? Buffer.from(text) : Buffer.from(base64 ?? '', 'base64');
+
 /** The last line of that stream; '' if it is empty or the record does not hold its end. */
 export const lastLineOfResult = (result: Result): string => {
   const { truncated = false, text, base64 } = summaryStreamOf(result);
   if (!truncated) return lastLine(text ?? Buffer.from(base64 ?? '', 'base64').toString('utf8'));
-  return lastLineOfCut(
-    typeof text === 'string' ? Buffer.from(text) : Buffer.from(base64 ?? '', 'base64'),
-  );
+  return lastLineOfCut(inlineBytesOf(summaryStreamOf(result)));
 };
 
 /** Extracts how the attempt ended, in the ledger's form. */

@@ -4,6 +4,20 @@ import type { JobProgress } from '../job/state.ts';
 
 export type Figures = Omit<Extract<Told, { kind: 'figures' }>, 'schema' | 'kind'>;
 
+export const NO_FIGURES: Figures = {
+  rank: 0,
+  masters: 0,
+  pending: 0,
+  running: 0,
+  done: 0,
+  failed: 0,
+  workers: 0,
+  busy: 0,
+  failures: 0,
+  commandMs: 0,
+  provedAt: 0,
+};
+
 export interface MetricsFacts extends JobProgress {
   /** These distinguish the files of two runs on one host. */
   readonly labels: Readonly<Record<string, string>>;

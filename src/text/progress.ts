@@ -40,7 +40,7 @@ const LIVE_INTERVAL_MS = 100;
 const LINES_INTERVAL_MS = 5000;
 /** A wait for other masters is printed only if it lasts this long. */
 const WAITING_MS = 2000;
-const CLEAR_LINE = '\r\u001b[K';
+export const CLEAR_LINE = '\r\u001b[K';
 /** At most this many failures are printed as they happen; the final report covers the rest. */
 const FAILURES_SHOWN = 20;
 

@@ -5,4 +5,4 @@ const [id = '', ...words] = process.argv.slice(2);
 process.setgroups?.([]);
 process.setgid?.(Number(id));
 process.setuid?.(Number(id));
-await answer(words, async () => '');
+await answer(words);

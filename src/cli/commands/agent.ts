@@ -9,7 +9,6 @@
  * - Informational events are dropped while the program does not read. Answers are never dropped.
  */
 import { randomBytes } from 'node:crypto';
-import { readFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { Agent } from '../../agent/agent.ts';
 import { AGENT_LINE_BYTES_MAX, type AgentMessage } from '../../agent/messages.ts';
@@ -19,7 +18,6 @@ import { openHost } from '../../api/host.ts';
 import { reportOf } from '../../text/report.ts';
 import { jsonText } from '../../text/format.ts';
 import { silentLog } from '../../ports/log.ts';
-import { PROBE_TIMEOUT_MS_DEFAULT } from '../../records/limits.ts';
 import { runMaster } from '../../master/master.ts';
 import { placementOf } from '../run/launcher.ts';
 import { Notes } from '../run/notes.ts';
@@ -30,6 +28,8 @@ import { guardEventLoop, silenceMsOf } from '../guard.ts';
 import { stopRequests } from '../signals.ts';
 import { LineSplitter } from '../../records/text/lines.ts';
 import { workingDirectory } from '../../fs/process/raw-bytes.ts';
+import { version } from '../version.ts';
+import { hostOptions } from '../run/run.ts';
 
 /** Above this much unread output, input is paused. Above the second limit, events are dropped. */
 const BACKLOG_BYTES_MAX = 1024 * 1024;
@@ -38,11 +38,6 @@ const EVENT_BACKLOG_BYTES_MAX = 64 * 1024;
 const GONE_MARGIN_MS = 10_000;
 
 const INFORMATIONAL: ReadonlySet<AgentMessage['type']> = new Set(['progress', 'notice', 'waiting']);
-
-const version = (): string => {
-  const file = new URL('../../../../package.json', import.meta.url);
-  return (JSON.parse(readFileSync(file, 'utf8')) as { version: string }).version;
-};
 
 /** Writes messages, and drops informational events while the reader is behind. */
 class Output {
@@ -90,20 +85,13 @@ const readLines = (agent: Agent, output: Output, gone: () => void): void => {
 const openAndRun =
   (settings: Settings, log: typeof silentLog): ConstructorParameters<typeof Agent>[0]['run'] =>
   async (pool, control) => {
-    const { dir, output, input, create, maxItemBytes, clusterKey, callJournal } = settings;
-    const places = {
-      dir,
-      output,
-      input,
-      ...settings.inputs,
-      ...settings.outLimits,
-      create,
-      maxItemBytes,
-      clusterKey,
-      callJournal,
-    };
     const notes = new Notes(settings);
-    const host = { ...places, probeTimeoutMs: PROBE_TIMEOUT_MS_DEFAULT, log: notes.wrap(log) };
+    // An agent neither watches its inputs nor writes tables.
+    const host = {
+      ...hostOptions(settings, notes.wrap(log)),
+      watch: false,
+      results: 'files',
+    } as const;
     const ports = await openHost(host, settings.master, pool);
     const outcome = await runMaster(settings.master, notes.follow(ports), {
       ...control,

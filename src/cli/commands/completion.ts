@@ -2,8 +2,9 @@
 import { FlockstepError } from '../../records/errors.ts';
 import { COMPLETIONS } from '../flags/completion-scripts.ts';
 import { printData } from '../output.ts';
+import type { Parsed } from '../flags/parse.ts';
 
-export const completion = async (shell = ''): Promise<number> => {
+export const completion = async ({ operands: [shell = ''] }: Parsed): Promise<number> => {
   const script = Object.hasOwn(COMPLETIONS, shell) ? COMPLETIONS[shell] : undefined;
   if (script === undefined)
     throw new FlockstepError(

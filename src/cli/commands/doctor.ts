@@ -5,13 +5,13 @@ import { examineDirectory } from '../../doctor/index.ts';
 import { doctorOf, doctorText } from '../../text/doctor.ts';
 import { wantsColour } from '../../text/format.ts';
 import { PROBE_TIMEOUT_MS_DEFAULT } from '../../records/limits.ts';
-import { printData, printJson } from '../output.ts';
+import { printRecord } from '../output.ts';
 import type { Parsed } from '../flags/parse.ts';
 import { stopRequests } from '../signals.ts';
 
 const SILENCE_MS_DEFAULT = 20_000;
 
-export const doctor = async (dir: string, { values }: Parsed): Promise<number> => {
+export const doctor = async ({ operands: [dir = ''], values }: Parsed): Promise<number> => {
   const startedMs = performance.now();
   const stop = stopRequests(null);
   const silenceMs = values['probe-timeout'] ?? SILENCE_MS_DEFAULT;
@@ -34,8 +34,6 @@ export const doctor = async (dir: string, { values }: Parsed): Promise<number> =
     kernel: `${type()} ${release()}`,
     elapsedMs: performance.now() - startedMs,
   });
-  if (values.json === true) await printJson(record);
-  else
-    await printData(doctorText(record, { colour: wantsColour(process.env, process.stdout.isTTY) }));
-  return record.exitCode;
+  const colour = wantsColour(process.env, process.stdout.isTTY);
+  return printRecord(record, values, () => doctorText(record, { colour }));
 };

@@ -3,6 +3,7 @@ import { ERRORS, FlockstepError, type ErrorEntry } from '../../records/errors.ts
 import { wrap } from '../../text/format.ts';
 import { EXIT_STATUSES } from '../flags/exit-statuses.ts';
 import { printData, printJson } from '../output.ts';
+import type { Parsed } from '../flags/parse.ts';
 
 interface Explanation extends ErrorEntry {
   readonly code: string;
@@ -47,17 +48,11 @@ const select = (word: string | undefined): readonly Explanation[] => {
   );
 };
 
-export const explain = async (word: string | undefined, json: boolean): Promise<number> => {
+export const explain = async ({ operands: [word], values }: Parsed): Promise<number> => {
   const rows = select(word);
   const status = EXIT_STATUSES.find(({ code }) => String(code) === word);
-  if (json) {
-    const errors = rows.map(({ code, exitCode, cause, remedy }) => ({
-      code,
-      exitCode,
-      cause,
-      remedy,
-    }));
-    await printJson({ schema: 'flockstep-explain-v1', errors });
+  if (values.json === true) {
+    await printJson({ schema: 'flockstep-explain-v1', errors: rows });
     return 0;
   }
   const head = status === undefined ? [] : [`exit status ${status.code}: ${status.meaning}`, ''];

@@ -11,7 +11,7 @@ import { FlockstepError, errnoOf, storeError } from '../../records/errors.ts';
 import { exportPathOf, ExportTree, type Content } from '../../storage/export-tree.ts';
 import { plural, printable } from '../../records/text/words.ts';
 import { outputLayout } from '../../records/output-layout.ts';
-import type { Result } from '../../records/result.ts';
+import { inlineBytesOf, type Result } from '../../records/result.ts';
 import { findJob } from '../../job/open.ts';
 import type { ItemResult } from '../../job/item-result.ts';
 import { extractLog, type LogEntry } from '../../workers/log.ts';
@@ -76,12 +76,7 @@ const byFolder = (written: Iterable<ManifestEntry>): Map<string | undefined, Man
 
 const contentOf = (output: string, stream: Result['stdout'] | Result['stderr']): Content =>
   stream.file === undefined
-    ? {
-        bytes:
-          typeof stream.text === 'string'
-            ? Buffer.from(stream.text)
-            : Buffer.from(stream.base64 ?? '', 'base64'),
-      }
+    ? { bytes: inlineBytesOf(stream) }
     : { path: join(output, outputLayout.file(stream.file.sha256)) };
 
 const exactNameOf = ({ name, nameBase64 }: Result['files'][number]): string =>

@@ -4,7 +4,8 @@ import { findingsOf, type FoundInput } from '../../job/campaign.ts';
 import { openJob } from '../../job/open.ts';
 import { FlockstepError, refuseUsage } from '../../records/errors.ts';
 import type { Parsed } from '../flags/parse.ts';
-import { timeOf, type Column } from './results-columns.ts';
+import { type Column } from './results-columns.ts';
+import { momentText } from '../../report/time.ts';
 
 const FLAGS_OF_ITEMS = ['failed', 'done', 'current', 'all', 'fields', 'export'] as const;
 const DEFAULT_COLUMNS = ['kind', 'signal', 'parent', 'found', 'fixed', 'path'];
@@ -19,8 +20,8 @@ const columnsIn = (output: string): Column<FoundInput>[] => [
     value: ({ parent }) => parent,
     shown: ({ parent, source }) => parent?.slice(0, ID_CHARACTERS) ?? source,
   },
-  { name: 'found', value: ({ foundAt }) => timeOf(foundAt) },
-  { name: 'fixed', value: ({ fixedAt }) => (fixedAt === null ? null : timeOf(fixedAt)) },
+  { name: 'found', value: ({ foundAt }) => momentText(foundAt) },
+  { name: 'fixed', value: ({ fixedAt }) => (fixedAt === null ? null : momentText(fixedAt)) },
   {
     name: 'path',
     value: ({ path }) => join(output, path),

@@ -15,10 +15,9 @@ import {
   type Collection,
 } from '../../records/generated/collection.ts';
 import { layout } from '../../records/layout.ts';
-import { shardOf } from '../../ledger/rules/ledger.ts';
+import { shardOf, type ShardState } from '../../ledger/rules/ledger.ts';
 import { countsOf } from '../../ledger/rules/summary.ts';
 import { STAGE_DIRECTORY } from '../../records/output-layout.ts';
-import type { ShardState } from '../../ledger/rules/ledger.ts';
 import {
   deadFiles,
   deadFolders,
@@ -31,7 +30,7 @@ import {
 } from '../../job/gc.ts';
 import { placeOfJob } from '../../job/locate.ts';
 import { namedPlace, type Parsed } from '../flags/parse.ts';
-import { printData, printJson } from '../output.ts';
+import { printRecord } from '../output.ts';
 
 const ACTIONS_MAX = 100_000;
 const ACTIONS_SHOWN = 50;
@@ -78,55 +77,30 @@ const planOf = (
   wants: { readonly retire: boolean; readonly unfinished: boolean },
 ): Action[] => {
   const { directory, states } = target;
-  const hostPath = (path: string): string => directory.hostPath(path);
   const retired = new Set(target.retired.map((name) => `${layout.retired}/${name}`));
   const actions: Action[] = deadStages(target, budget);
-  const isQuiet = target.live.length === 0;
-  if (isQuiet)
-    for (const epoch of target.orphans) {
-      actions.push({
-        kind: 'retire',
-        path: hostPath(layout.state(epoch)),
-        perform: () => retireOrphan(directory, epoch),
-      });
-      retired.add(layout.retiredEpoch(epoch));
-    }
-  if (wants.retire) {
-    const epoch = epochToRetire(target, wants.unfinished);
-    actions.push({
-      kind: 'retire',
-      path: hostPath(layout.state(epoch)),
-      perform: () => retireEpoch(directory, epoch),
-    });
+  const retire = (epoch: string, move: typeof retireEpoch): void => {
+    const path = directory.hostPath(layout.state(epoch));
+    actions.push({ kind: 'retire', path, perform: () => move(directory, epoch) });
     retired.add(layout.retiredEpoch(epoch));
-  }
+  };
+  const remove = (kind: Action['kind'], shared: string, how = collect): void => {
+    const path = directory.hostPath(shared);
+    actions.push({ kind, path, perform: () => how(path, budget) });
+  };
+  if (target.live.length === 0) for (const epoch of target.orphans) retire(epoch, retireOrphan);
+  if (wants.retire) retire(epochToRetire(target, wants.unfinished), retireEpoch);
   const view = wants.retire ? null : target.view;
   const open = states === null ? 0 : openItems(states);
-  const isRetired = wants.retire;
   const dead = [
     ...deadFiles(directory, { ...target, view: open > 0 ? target.view : view }),
-    ...(isRetired ? closedSubmissions(directory) : deadLocks(directory, target)),
-    ...(isRetired || open > 0 ? [] : deadMailboxes(directory, target)),
+    ...(wants.retire ? closedSubmissions(directory) : deadLocks(directory, target)),
+    ...(wants.retire || open > 0 ? [] : deadMailboxes(directory, target)),
   ];
-  for (const path of dead)
-    actions.push({
-      kind: 'sweep',
-      path: hostPath(path),
-      perform: () => collect(hostPath(path), budget),
-    });
+  for (const path of dead) remove('sweep', path);
   for (const path of deadFolders({ ...target, view }))
-    if ((directory.listFresh(path) ?? []).length > 0)
-      actions.push({
-        kind: 'sweep',
-        path: hostPath(path),
-        perform: () => collectInside(hostPath(path), budget),
-      });
-  for (const path of retired)
-    actions.push({
-      kind: 'collect',
-      path: hostPath(path),
-      perform: () => collect(hostPath(path), budget),
-    });
+    if ((directory.listFresh(path) ?? []).length > 0) remove('sweep', path, collectInside);
+  for (const path of retired) remove('collect', path);
   return actions;
 };
 
@@ -216,7 +190,5 @@ export const gc = async (parsed: Parsed): Promise<number> => {
     ? await collectOnce()
     : await underAdministrativeLock(directory.root, collectOnce);
   invariant(isCollection(record), `the record fits its schema (${whyCollection()})`);
-  if (values.json === true) await printJson(record);
-  else await printData(textOf(record));
-  return record.exitCode;
+  return printRecord(record, values, textOf);
 };

@@ -21,7 +21,7 @@ import { openJob, type JobLedger, type JobReader } from '../../job/open.ts';
 import { findItems, ID_CHARACTERS_MIN } from '../../job/item-query.ts';
 import { placeAmong } from '../../job/locate.ts';
 import { namedPlace, type Parsed } from '../flags/parse.ts';
-import { printData, printJson } from '../output.ts';
+import { printRecord } from '../output.ts';
 
 const LEASES_MAX = 100_000;
 const LEASES_SHOWN = 200;
@@ -230,7 +230,5 @@ export const leases = async (parsed: Parsed): Promise<number> => {
     leases: await leasesOf(job, held.slice(0, LEASES_MAX), outcomes),
   };
   invariant(isLeases(record), `the record fits its schema (${whyLeases()})`);
-  if (parsed.values.json === true) await printJson(record);
-  else await printData(textOf(record));
-  return record.exitCode;
+  return printRecord(record, parsed.values, textOf);
 };

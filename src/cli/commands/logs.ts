@@ -2,8 +2,7 @@
  * `logs`: prints the command's output for one item, or for the failed items, from the logs of all
  * masters. workers/log.ts reads the logs; this file resolves the query and formats the entries.
  */
-import { createHash } from 'node:crypto';
-import { createReadStream, readdirSync, statSync } from 'node:fs';
+import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { FlockstepError, errnoOf, isFlockstepError, storeError } from '../../records/errors.ts';
 import { openCoordinationForReading } from '../../storage/open.ts';
@@ -12,14 +11,14 @@ import { jsonText } from '../../text/format.ts';
 import { duration, plural, printable } from '../../records/text/words.ts';
 import type { ShardState } from '../../ledger/rules/ledger.ts';
 import { isSelected } from '../../ledger/rules/selection.ts';
-import { readResults } from '../../api/results.ts';
-import type { ItemResult } from '../../job/item-result.ts';
 import { extractLatest, extractLog, IndexedLogs, type LogEntry } from '../../workers/log.ts';
 import {
-  findAmong,
   findItems,
   ID_CHARACTERS_MIN,
   isIdPrefix,
+  findResults,
+  idOfFile,
+  refuseAmbiguous,
   type FoundItem,
   type Searchable,
 } from '../../job/item-query.ts';
@@ -28,6 +27,7 @@ import { findStarted } from '../../job/started-item.ts';
 import { placeAmong } from '../../job/locate.ts';
 import { namedPlace, type Parsed } from '../flags/parse.ts';
 import { printData, printMessage } from '../output.ts';
+import { listResults } from '../../job/results.ts';
 
 type End = Extract<LogEntry, { kind: 'end' }> & { readonly leftoversKilled?: true };
 type Entry = Exclude<LogEntry, { kind: 'end' }> | End;
@@ -59,18 +59,6 @@ const epochOf = (dir: string, wanted: string | undefined): string => {
   if (latest === undefined)
     throw new FlockstepError('E_DIRECTORY', `${dir} holds no job: name the directory of a run`);
   return latest;
-};
-
-/** The content digest of the file at `path`; null if it is not a readable file. */
-export const idOfFile = async (path: string): Promise<string | null> => {
-  const hash = createHash('sha256');
-  try {
-    if (!statSync(path).isFile()) return null;
-    for await (const bytes of createReadStream(path)) hash.update(bytes as Uint8Array);
-  } catch {
-    return null;
-  }
-  return hash.digest('hex');
 };
 
 const ending = (end: End): string => {
@@ -244,16 +232,8 @@ const findByResult = async (
   query: string,
 ): Promise<readonly FoundItem<Searchable>[]> => {
   if (output === null) return [];
-  const known: [string, Searchable & Pick<ItemResult, 'current' | 'superseded'>][] = [];
   const options = { output, dir: directory, lastLines: false, unfinished: true };
-  for await (const { item, origin, ...result } of readResults(options))
-    known.push([item, { ...result, ...(origin === null ? {} : { origin }) }]);
-  const found = findAmong(known, query);
-  const preferred = [
-    found.filter(({ state }) => state.current),
-    found.filter(({ state }) => !state.superseded),
-  ];
-  return preferred.find(({ length }) => length > 0) ?? found;
+  return findResults(await listResults(options), query);
 };
 
 const queryItem = async (job: Job, query: string): Promise<LogQuery> => {
@@ -283,12 +263,9 @@ const queryItem = async (job: Job, query: string): Promise<LogQuery> => {
   const isPrefix = isIdPrefix(query) && found.every(({ item: key }) => key.startsWith(query));
   if (more.length > 0 && !isPrefix) {
     const isShared = found.every(({ state }) => state.name === item.state.name);
-    const nameOf = ({ name, origin }: Searchable): string | null | undefined =>
-      isShared ? origin : name;
-    const names = found.slice(0, 3).map(({ item: key, state }) => printable(nameOf(state) ?? key));
-    throw new FlockstepError(
-      'E_USAGE',
-      `${found.length} items fit ${quoted}: ${names.join(', ')}${found.length > 3 ? ' …' : ''}`,
+    refuseAmbiguous(
+      quoted,
+      found.map(({ item: key, state }) => (isShared ? state.origin : state.name) ?? key),
     );
   }
   return {

@@ -3,13 +3,9 @@
  * result.
  */
 import { resolve } from 'node:path';
-import { ERRORS, FlockstepError, isFlockstepError, messageOf } from '../../records/errors.ts';
+import { FlockstepError } from '../../records/errors.ts';
 import { openQualificationHost } from '../../api/host.ts';
-import { Progress, progressMode } from '../../text/progress.ts';
-import { wantsColour } from '../../text/format.ts';
 import { qualificationOf, qualificationText } from '../../text/qualification.ts';
-import { silentLog } from '../../ports/log.ts';
-import { PROBE_TIMEOUT_MS_DEFAULT } from '../../records/limits.ts';
 import type { ControlPorts } from '../../ports/master.ts';
 import {
   runQualification,
@@ -24,8 +20,8 @@ import { guardEventLoop, silenceMsOf } from '../guard.ts';
 import { stopRequests } from '../signals.ts';
 import type { FlagValues } from '../flags/flags.ts';
 import { workingDirectory } from '../../fs/process/raw-bytes.ts';
-
-const COLUMNS_UNKNOWN = 80;
+import { failedOutcome } from '../run/run.ts';
+import { hasColour, progressOn, SharedTerminal } from '../run/terminal.ts';
 
 interface QualifySettings {
   readonly dir: string;
@@ -62,12 +58,6 @@ const settingsOf = (values: FlagValues, launched: Launched, current: string): Qu
   };
 };
 
-const failedOutcome = (error: unknown): QualificationOutcome => {
-  const code = isFlockstepError(error) ? error.code : 'E_INVARIANT';
-  const { exitCode } = ERRORS[code];
-  return { exitCode, error: { code, message: messageOf(error) }, rank: null, summary: null };
-};
-
 /** `alter` may replace ports. Tests use it to give a master a different identity. */
 export const qualify = async (
   { values, given }: Parsed,
@@ -83,30 +73,15 @@ export const qualify = async (
   };
   const settings = settingsOf(wanted, launched, workingDirectory());
   const { options } = settings;
-  const colour = wantsColour(process.env, process.stderr.isTTY);
+  const colour = hasColour();
   const quiet = values.quiet ?? false;
   const stop = stopRequests(null);
-  const progress = new Progress({
-    mode: progressMode(values.progress ?? 'auto', {
-      isTTY: process.stderr.isTTY,
-      term: process.env['TERM'],
-      quiet,
-    }),
-    colour,
-    isVerbose: true,
-    now: () => performance.now(),
-    sink: {
-      write: (text) => void process.stderr.write(text),
-      columns: () => process.stderr.columns ?? COLUMNS_UNKNOWN,
-    },
-  });
+  const shown = { progress: values.progress ?? 'auto', quiet, isVerbose: true, mayLead: true };
+  const progress = progressOn(new SharedTerminal(), shown);
   const guard = guardEventLoop(silenceMsOf(options.memberTtlMs), 'this master is stuck');
   let outcome: QualificationOutcome;
   try {
-    const { dir, output, create } = settings;
-    const probeTimeoutMs = PROBE_TIMEOUT_MS_DEFAULT;
-    const host = { dir, output, create, probeTimeoutMs, log: silentLog };
-    const ports = alter(await openQualificationHost(host, options));
+    const ports = alter(await openQualificationHost(settings, options));
     const { drain, now } = stop;
     const onEvent = progress.onEvent.bind(progress);
     outcome = await runQualification(options, ports, { drain, now, onEvent });

@@ -6,6 +6,7 @@ import { FlockstepError } from '../../records/errors.ts';
 import { duration, printable, sizeText } from '../../records/text/words.ts';
 import type { Result } from '../../records/result.ts';
 import type { ItemResult, ResultField } from '../../job/item-result.ts';
+import { momentText } from '../../report/time.ts';
 
 export type Cell = string | number | ResultField | null;
 
@@ -18,15 +19,6 @@ export interface Column<Row = ItemResult> {
   /** The text in the terminal table, if it differs from `value`. */
   readonly shown?: (result: Row) => string;
 }
-
-const twoDigits = (number: number): string => String(number).padStart(2, '0');
-
-/** Local time, in a format that spreadsheets parse. */
-export const timeOf = (milliseconds: number): string => {
-  const at = new Date(milliseconds);
-  const day = [at.getFullYear(), at.getMonth() + 1, at.getDate()].map(twoDigits).join('-');
-  return `${day} ${[at.getHours(), at.getMinutes(), at.getSeconds()].map(twoDigits).join(':')}`;
-};
 
 const parameter = (name: string, title = name): Column => ({
   name: title,
@@ -59,7 +51,7 @@ const fixedColumns = (recordOf: Records): Column[] => [
   { name: 'attempts', value: ({ attempts }) => attempts },
   { name: 'host', value: ({ host }) => host },
   { name: 'worker', value: ({ worker }) => worker },
-  { name: 'start', value: ({ startedAt }) => (startedAt === null ? null : timeOf(startedAt)) },
+  { name: 'start', value: ({ startedAt }) => (startedAt === null ? null : momentText(startedAt)) },
   {
     name: 'last',
     value: ({ lastLine }) => lastLine,

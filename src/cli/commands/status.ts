@@ -14,18 +14,17 @@ import { findJob, openJob, type JobReader } from '../../job/open.ts';
 import { placeOfJob } from '../../job/locate.ts';
 import { namedPlace, type Parsed } from '../flags/parse.ts';
 import { readState } from '../../job/state.ts';
-import { printData, printJson } from '../output.ts';
+import { printRecord } from '../output.ts';
 
 /** Used when standard output is not a terminal. */
 const COLUMNS_DEFAULT = 100;
 const FOLLOW_INTERVAL_MS = 1_000;
 
 /** Resolves to the exit status. */
-const print = async (record: Status, isJson: boolean): Promise<number> => {
+const print = (record: Status, json: boolean): Promise<number> => {
   invariant(isStatus(record), `the record fits its schema (${whyStatus()})`);
-  if (isJson) await printJson(record);
-  else await printData(statusText(record, process.stdout.columns ?? COLUMNS_DEFAULT));
-  return record.exitCode;
+  const columns = process.stdout.columns ?? COLUMNS_DEFAULT;
+  return printRecord(record, { json }, () => statusText(record, columns));
 };
 
 /** Null if a job was submitted and has not begun. Throws E_DIRECTORY if there is no job at all. */

@@ -47,12 +47,12 @@ const linesIn = (text: string): string[] =>
     .split(/\r?\n/)
     .map((line) => printable(line.replaceAll('\t', TAB)));
 
-/** Fetches an item's output as `logs` prints it. Returns a function that cancels the fetch. */
-export const readOutput = (
-  { dir, epoch, item }: { readonly dir: string; readonly epoch: string; readonly item: string },
+/** Passes all that a command has printed to `done`. Returns a function that abandons the command. */
+export const readCommand = (
+  words: readonly string[],
   done: (lines: readonly string[]) => void,
 ): (() => void) => {
-  const child = start(['logs', '--dir', dir, '--epoch', epoch, item]);
+  const child = start(words);
   let text = '';
   const take = (part: string): void => {
     text += part;
@@ -69,18 +69,4 @@ export const readOutput = (
     isWanted = false;
     child.abandon();
   };
-};
-
-/** Runs a steering command, which goes on if `top` ends. `done` gets what it printed, as one line. */
-export const steerJob = (words: readonly string[], done: (line: string) => void): void => {
-  const child = start(words);
-  let text = '';
-  for (const stream of [child.process.stdout, child.process.stderr])
-    stream?.setEncoding('utf8').on('data', (part: string) => (text += part));
-  void child.ended.then(({ startError }) => {
-    const lines = linesIn(startError?.message ?? text).map((line) =>
-      line.replace(/^flockstep: /, ''),
-    );
-    done(lines.at(-1) ?? '');
-  });
 };

@@ -14,7 +14,7 @@ import { shellWords } from '../../records/text/words.ts';
 import type { Status } from '../../records/generated/status.ts';
 import { placeOfJob, type JobPlace } from '../../job/locate.ts';
 import { namedPlace, type Parsed } from '../flags/parse.ts';
-import { followJob, readOutput, steerJob } from './top-children.ts';
+import { followJob, readCommand } from './top-children.ts';
 import { LiveScreen } from './live-screen.ts';
 import { printMessage } from '../output.ts';
 import { printStatus } from './status.ts';
@@ -152,8 +152,9 @@ class Top {
   private steer(command: string, ...items: readonly string[]): void {
     const key = this.keyFile === undefined ? [] : ['--cluster-key', this.keyFile];
     this.notice = `${command}: asking the masters …`;
-    steerJob([command, '--dir', this.place.dir, ...key, ...items], (line) => {
-      if (this.toCancel === null) this.notice = line;
+    // The command is never abandoned, so it goes on if `top` ends.
+    readCommand([command, '--dir', this.place.dir, ...key, ...items], (lines) => {
+      if (this.toCancel === null) this.notice = (lines.at(-1) ?? '').replace(/^flockstep: /, '');
       this.draw();
     });
   }
@@ -165,7 +166,8 @@ class Top {
     if (item === null || this.status === null) return;
     const { epoch } = this.status;
     if (epoch === null) return;
-    this.cancelFetch = readOutput({ dir: this.place.dir, epoch, item }, (lines) => {
+    const words = ['logs', '--dir', this.place.dir, '--epoch', epoch, item];
+    this.cancelFetch = readCommand(words, (lines) => {
       if (this.output?.entry === entry) this.output = { entry, lines, below: 0 };
       this.draw();
     });

@@ -10,7 +10,7 @@ import {
 import { auditDirectory, type Audit } from '../../job/audit.ts';
 import { placeOfJob } from '../../job/locate.ts';
 import { namedPlace, type Parsed } from '../flags/parse.ts';
-import { printData, printJson } from '../output.ts';
+import { printRecord } from '../output.ts';
 
 const FINDINGS_MAX = 10_000;
 const FINDINGS_SHOWN = 100;
@@ -60,10 +60,6 @@ export const verify = async (parsed: Parsed): Promise<number> => {
   // output.
   const output = place.output === null || place.isDirNamed ? null : openForReading(place.output);
   const record = recordOf(auditDirectory({ directory, output }));
-  if (parsed.values.json === true) await printJson(record);
-  else
-    await printData(
-      textOf(record, { dir: directory.root, output: output === null ? '' : output.root }),
-    );
-  return record.exitCode;
+  const roots = { dir: directory.root, output: output?.root ?? '' };
+  return printRecord(record, parsed.values, () => textOf(record, roots));
 };

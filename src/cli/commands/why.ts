@@ -13,7 +13,7 @@ import { isWhy, whyWhy } from '../../records/generated/why.ts';
 import { spawnSelf } from '../spawn-self.ts';
 import { placeOfJob } from '../../job/locate.ts';
 import { namedPlace, placesOf, typedPlace, type Parsed } from '../flags/parse.ts';
-import { printData, printJson } from '../output.ts';
+import { printRecord } from '../output.ts';
 import { gatherFacts, type Diagnosis } from '../../job/why-facts.ts';
 
 /** A child that is silent for this long is blocked in a system call. */
@@ -88,7 +88,5 @@ export const why = async (parsed: Parsed): Promise<number> => {
       ? hangingRecord(answer.what, SILENCE_MS)
       : whyWithAllocations(whyRecord(answer.seen, typedPlace(parsed)), answer.allocations);
   invariant(isWhy(record), `the record fits its schema (${whyWhy()})`);
-  if (parsed.values.json === true) await printJson(record);
-  else await printData(whyText(record));
-  return record.exitCode;
+  return printRecord(record, parsed.values, whyText);
 };

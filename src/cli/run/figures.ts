@@ -2,7 +2,7 @@
  * Tracks a master's figures from its events, without any file request, and publishes them every few
  * seconds for `--metrics` and `--notify`. It also publishes the loss of all other hosts.
  */
-import type { Figures } from '../../text/metrics.ts';
+import { NO_FIGURES, type Figures } from '../../text/metrics.ts';
 import type { Told } from '../../records/generated/told.ts';
 import type { MasterEvent } from '../../members/events.ts';
 
@@ -19,19 +19,7 @@ export class FiguresPublisher {
 
   constructor(workers: number, publish: (message: Told) => void) {
     this.publish = publish;
-    this.figures = {
-      rank: 0,
-      masters: 1,
-      pending: 0,
-      running: 0,
-      done: 0,
-      failed: 0,
-      workers,
-      busy: 0,
-      failures: 0,
-      commandMs: 0,
-      provedAt: 0,
-    };
+    this.figures = { ...NO_FIGURES, masters: 1, workers };
   }
 
   onRan(durationMs: number): void {

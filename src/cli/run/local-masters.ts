@@ -15,7 +15,7 @@ import { isTold, type Told } from '../../records/generated/told.ts';
 import { spawnSelf } from '../spawn-self.ts';
 import { printable } from '../../records/text/words.ts';
 import { STOPPED_EARLY } from '../../members/events.ts';
-import type { ProgressMode } from '../../text/progress.ts';
+import { CLEAR_LINE, type ProgressMode } from '../../text/progress.ts';
 import type { Outputs } from './outputs.ts';
 import { masterArguments, type Settings } from './settings.ts';
 import type { StopSignal } from '../held-signals.ts';
@@ -33,7 +33,6 @@ const STDOUT_BYTES_MAX = 16 * 1024 * 1024;
  */
 const STREAM_GRACE_MS = 2000;
 const MESSAGE_PREFIX = '{"schema":"flockstep-told-v1"';
-const CLEAR_LINE = '\r\u001b[K';
 const DESCRIPTOR = /^\/(?:dev|proc\/self)\/fd\/([0-9]{1,4})$/;
 
 export interface MasterEnd {
@@ -104,8 +103,8 @@ const inputDescriptors = (settings: Settings, rank: number): Descriptor[] => {
 
 /** The consumers of the masters' output. */
 interface Listeners {
-  /** Null if no flag needs messages about single commands. */
-  readonly outputs: Pick<Outputs, 'onMessage' | 'onMasterEnd'> | null;
+  /** They take the messages about single commands, and the figures. */
+  readonly consumers: readonly Pick<Outputs, 'onMessage' | 'onMasterEnd'>[];
   readonly terminal: Pick<SharedTerminal, 'write'>;
 }
 
@@ -148,10 +147,10 @@ class LocalMaster {
 
   #relay(live: boolean): void {
     const { stdout, stderr } = this.#child.process;
-    const { outputs, terminal } = this.#listeners;
+    const { consumers, terminal } = this.#listeners;
     const lines = new LineSplitter((line) => {
       const message = line === null ? null : messageIn(line);
-      if (message !== null) outputs?.onMessage(message, this.rank);
+      if (message !== null) for (const each of consumers) each.onMessage(message, this.rank);
       else if (this.#stdout.length < STDOUT_BYTES_MAX) this.#stdout += line ?? '';
     });
     stdout?.on('data', (bytes: Buffer) => lines.push(bytes));
@@ -200,7 +199,7 @@ export const runLocalMasters = async (
     const ends = await Promise.all(
       masters.map(async (master) => {
         const end = await master.ended;
-        listeners.outputs?.onMasterEnd(master.rank);
+        for (const each of listeners.consumers) each.onMasterEnd(master.rank);
         // The others would wait for a master that never started until the join timeout.
         if (end.exitCode === 69 && end.lost !== '')
           for (const other of masters) other.signal('SIGTERM');

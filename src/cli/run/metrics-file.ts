@@ -8,27 +8,13 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { FlockstepError, storeError } from '../../records/errors.ts';
 import { replaceFile } from '../../fs/user-files.ts';
 import type { JobProgress } from '../../job/state.ts';
-import { metricsText, type Figures } from '../../text/metrics.ts';
+import { metricsText, NO_FIGURES, type Figures } from '../../text/metrics.ts';
 import type { Settings } from './settings.ts';
 
 const WRITE_MS_MIN = 4_000;
 const RECENT_MS = 60_000;
 /** Deadline for the final write. */
 const FINAL_WRITE_MS = 30_000;
-
-const NOTHING: Figures = {
-  rank: 0,
-  masters: 0,
-  pending: 0,
-  running: 0,
-  done: 0,
-  failed: 0,
-  workers: 0,
-  busy: 0,
-  failures: 0,
-  commandMs: 0,
-  provedAt: 0,
-};
 
 /**
  * Takes the job's counts from the master that is furthest ahead, and sums the per-master counters.
@@ -37,7 +23,7 @@ export const mergeFigures = (all: readonly Figures[]): Figures => {
   const ended = ({ done, failed }: Figures): number => done + failed;
   const known = (figures: Figures): number => ended(figures) + figures.pending + figures.running;
   const [latest] = all.toSorted((a, b) => ended(b) - ended(a) || known(b) - known(a));
-  if (latest === undefined) return NOTHING;
+  if (latest === undefined) return NO_FIGURES;
   const sum = (key: 'workers' | 'busy' | 'failures' | 'commandMs'): number =>
     all.reduce((total, figures) => total + figures[key], 0);
   const judged = ({ campaign }: Figures): number =>

@@ -77,11 +77,9 @@ const environmentOf = (
 /** Returns why the command failed, or ''. */
 const runCommand = async (
   command: string,
-  {
-    environment,
-    text,
-    limitMs,
-  }: { readonly environment: NodeJS.ProcessEnv; readonly text: string; readonly limitMs: number },
+  environment: NodeJS.ProcessEnv,
+  text: string,
+  limitMs: number,
 ): Promise<string> => {
   const child = new Child('/bin/sh', ['-c', command], {
     env: environment,
@@ -110,8 +108,8 @@ export class Notifier {
   private readonly settings: Pick<Settings, 'output' | 'dir'>;
   private readonly print: (line: string) => void;
   private readonly limitMs: number;
-  private readonly sent = new Set<Event>();
-  private readonly pending = new Set<Promise<void>>();
+  /** The command of each kind of event that was sent. */
+  private readonly sent = new Map<Event, Promise<void>>();
 
   constructor(
     command: string,
@@ -127,19 +125,16 @@ export class Notifier {
 
   notify(notice: Notice): void {
     if (this.sent.has(notice.event)) return;
-    this.sent.add(notice.event);
     const environment = environmentOf(notice, this.settings);
-    const { limitMs } = this;
     const text = `${notice.message}\n`;
-    const running = runCommand(this.command, { environment, text, limitMs }).then((why) => {
+    const running = runCommand(this.command, environment, text, this.limitMs).then((why) => {
       if (why !== '') this.print(`flockstep: warning: the command of --notify ${printable(why)}\n`);
-      this.pending.delete(running);
     });
-    this.pending.add(running);
+    this.sent.set(notice.event, running);
   }
 
   /** Resolves when every command has ended or timed out. */
   async settled(): Promise<void> {
-    await Promise.all(this.pending);
+    await Promise.all(this.sent.values());
   }
 }

@@ -9,16 +9,14 @@
  * Not guaranteed: that a reported gap is real. The master may have been killed with nothing left to write.
  */
 import { join } from 'node:path';
-import { RealClock } from '../../fs/process/clock.ts';
 import {
   fsyncDirectory,
   makeDirectoryDurable,
   unlinkIfPresent,
   writeNewFile,
 } from '../../fs/durable.ts';
-import { openCoordinationForReading } from '../../storage/open.ts';
 import { layout } from '../../records/layout.ts';
-import { latestView } from '../../job/open.ts';
+import { findJob } from '../../job/open.ts';
 
 export type OutputFlag = 'print' | 'joblog';
 
@@ -56,9 +54,9 @@ export const mastersWithGaps = async (
   flag: OutputFlag,
   own: ReadonlySet<string>,
 ): Promise<MasterId[]> => {
-  const directory = openCoordinationForReading(dir);
-  const view = await latestView({ directory, clock: new RealClock() });
-  if (view === null) return [];
+  const job = await findJob(dir);
+  if (job === null) return [];
+  const { directory, view } = job;
   const { epoch } = view;
   const members = new Set(view.members.map(({ incarnation }) => incarnation));
   return (directory.listFresh(layout.outputs(epoch)) ?? [])

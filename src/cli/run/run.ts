@@ -13,10 +13,9 @@ import {
 import { STOPPED_EARLY, type MasterOutcome } from '../../members/events.ts';
 import { openHost, type HostOptions } from '../../api/host.ts';
 import { runMaster } from '../../master/master.ts';
-import { PROBE_TIMEOUT_MS_DEFAULT } from '../../records/limits.ts';
 import { silentLog, type Log } from '../../ports/log.ts';
-import { Progress, progressMode, type ProgressMode } from '../../text/progress.ts';
-import { wantsColour, jsonText } from '../../text/format.ts';
+import { Progress } from '../../text/progress.ts';
+import { jsonText } from '../../text/format.ts';
 import { reportOf, type Report } from '../../text/report.ts';
 import {
   FAILURES_SHOWN,
@@ -48,19 +47,8 @@ import { settingsOf, type Settings } from './settings.ts';
 import { guardEventLoop, silenceMsOf } from '../guard.ts';
 import { stopRequests } from '../signals.ts';
 import { EndedItems, type OutputWishes } from './ended-items.ts';
-import { SharedTerminal } from './terminal.ts';
+import { SharedTerminal, hasColour, modeOf, progressOn } from './terminal.ts';
 import { workingDirectory } from '../../fs/process/raw-bytes.ts';
-
-const COLUMNS_UNKNOWN = 80;
-
-const modeOf = (settings: Settings): ProgressMode =>
-  progressMode(settings.progress, {
-    isTTY: process.stderr.isTTY,
-    term: process.env['TERM'],
-    quiet: settings.quiet,
-  });
-
-const colour = (): boolean => wantsColour(process.env, process.stderr.isTTY);
 
 /** The message with its path and cause; with --verbose, with all fields. */
 const lineOf = (fields: Record<string, unknown>, message: string, isVerbose: boolean): string => {
@@ -85,26 +73,10 @@ const logTo = (progress: Progress, { quiet, isVerbose, progress: mode }: Setting
   error: (fields, message) => progress.print(lineOf(fields, message, isVerbose)),
 });
 
-export const hostOptions = (settings: Settings, log: Log): HostOptions => ({
-  dir: settings.dir,
-  output: settings.output,
-  input: settings.input,
-  ...settings.inputs,
-  values: settings.values,
-  create: settings.create,
-  maxItemBytes: settings.maxItemBytes,
-  results: settings.results,
-  ...settings.outLimits,
-  watch: settings.watch,
-  clusterKey: settings.clusterKey,
-  callJournal: settings.callJournal,
-  equipment: settings.equipment ?? {},
-  probeTimeoutMs: PROBE_TIMEOUT_MS_DEFAULT,
-  log,
-});
+export const hostOptions = (settings: Settings, log: Log): HostOptions => ({ ...settings, log });
 
-/** The outcome for an error that ended a master before it could return one. */
-export const failedOutcome = (error: unknown): MasterOutcome => {
+/** The outcome for an error that ended a master or a proof before it could return one. */
+export const failedOutcome = (error: unknown): MasterOutcome & { readonly summary: null } => {
   const code: ErrorCode = isFlockstepError(error) ? error.code : 'E_INVARIANT';
   const { exitCode } = ERRORS[code];
   return { exitCode, error: { code, message: messageOf(error) }, rank: null, summary: null };
@@ -114,7 +86,7 @@ const contextOf = (settings: Settings, report: Report): TextContext => {
   const { epoch, failedItems } = report;
   const items = failedItems.slice(0, FAILURES_SHOWN).map(({ item }) => item);
   return {
-    colour: colour(),
+    colour: hasColour(),
     output: settings.outputAsTyped,
     logsOptions: [settings.outputAsTyped],
     isVerbose: settings.isVerbose,
@@ -221,16 +193,9 @@ const runOne = async (
       })
     : null;
   const stop = stopRequests(settings.parent);
-  const progress = new Progress({
-    mode: modeOf(settings),
-    colour: colour(),
-    isVerbose: settings.isVerbose,
-    now: () => performance.now(),
+  const progress = progressOn(terminal, {
+    ...settings,
     mayLead: (settings.master.rank ?? 0) === 0,
-    sink: {
-      write: (text) => terminal.write(text),
-      columns: () => process.stderr.columns ?? COLUMNS_UNKNOWN,
-    },
   });
   const guard = guardEventLoop(silenceMsOf(settings.master.memberTtlMs), 'this master is stuck');
   const notes = new Notes(settings);
@@ -275,21 +240,6 @@ const runOne = async (
   return conclude(settings, report, { part: isLastRoot ? 'whole' : others, monitoring });
 };
 
-/** Passes the messages of the child masters to both consumers. */
-const listenersOf = (
-  outputs: Outputs | null,
-  monitoring: MetricsAndNotify | null,
-): Pick<Outputs, 'onMessage' | 'onMasterEnd'> => ({
-  onMessage: (message, master) => {
-    outputs?.onMessage(message, master);
-    monitoring?.onMessage(message, master);
-  },
-  onMasterEnd: (master) => {
-    outputs?.onMasterEnd(master);
-    monitoring?.onMasterEnd(master);
-  },
-});
-
 const runMany = async (
   settings: Settings,
   { outputs: requested, flags }: RequestedOutput,
@@ -308,7 +258,10 @@ const runMany = async (
     guard.dispose();
     stop.dispose();
     const outputs = requested === null ? null : new Outputs(requested, { ...settings, terminal });
-    const listeners = { outputs: listenersOf(outputs, monitoring), terminal };
+    const listeners = {
+      consumers: [outputs, monitoring].filter((each) => each !== null),
+      terminal,
+    };
     const run = await runLocalMasters(settings, modeOf(settings), listeners);
     await outputs?.end(run.exitCode);
     report = combinedReport(run);

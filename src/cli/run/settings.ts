@@ -11,35 +11,18 @@ import { beginOfSources, sourcesOf } from '../../records/items/combinations.ts';
 import type { MasterOptions } from '../../members/options.ts';
 import type { Launched } from './launcher.ts';
 import type { Parsed } from '../flags/parse.ts';
-import { WORKERS_MAX } from '../flags/flags.ts';
+import { WORKERS_MAX, type FlagValues } from '../flags/flags.ts';
 import { isColumn, plainValue } from '../flags/values.ts';
-import type { FlagValues } from '../flags/flags.ts';
 
-export interface Settings {
-  /**
-   * One absolute path, '-' for a list on standard input, or null for none. Several paths stay as
-   * they were typed, because the names of their inputs begin with them.
-   */
-  readonly input: string | readonly string[] | null;
-  readonly inputs: Required<
-    Pick<HostOptions, 'include' | 'exclude' | 'nullSeparated' | 'isLocal' | 'rehash'>
-  >;
-  /** The source of items that consist of values instead of files. */
+/** The paths among the options of the host are absolute, except for several `input` paths. */
+export interface Settings extends HostOptions {
   readonly values: ValuesSpec | null;
-  readonly output: string;
   readonly dir: string;
-  readonly create: boolean;
+  readonly watch: boolean;
+  readonly clusterKey: string | null;
   /** If more than one, this process starts the masters and is not one itself. */
   readonly localMasters: number;
   readonly master: MasterOptions;
-  readonly maxItemBytes: number | undefined;
-  readonly results: 'files' | 'table';
-  readonly outLimits: Pick<HostOptions, 'maxOutBytes' | 'maxOutFiles'>;
-  readonly watch: boolean;
-  /** Path of the key file, or null without a key. */
-  readonly clusterKey: string | null;
-  /** 'state', or a path. */
-  readonly callJournal: string;
   readonly json: boolean;
   readonly quiet: boolean;
   readonly isVerbose: boolean;
@@ -52,9 +35,6 @@ export interface Settings {
   readonly leaves: boolean;
   /** For messages. */
   readonly outputAsTyped: string;
-  readonly dirAsTyped: string | null;
-  /** The setup command and the devices of this host (equipment.ts). */
-  readonly equipment?: HostOptions['equipment'];
   /** The flags and the `:::` arguments that `run` forwards to its masters as they were typed. */
   readonly passedOn: readonly string[];
   readonly combinations: readonly string[];
@@ -148,8 +128,7 @@ const AGENT_WORKERS = 64;
 
 const STDIN = /^(?:\/dev\/stdin|\/(?:dev|proc\/self)\/fd\/0)$/;
 
-const inputsOf = ({ input = [] }: FlagValues): string[] =>
-  (typeof input === 'string' ? [input] : input).map((path) => (STDIN.test(path) ? '-' : path));
+const fileOf = (path: string): string => (STDIN.test(path) ? '-' : path);
 
 /** Where the items come from. At most one of `inputs` and `values` is given. */
 interface Sources {
@@ -159,8 +138,6 @@ interface Sources {
   readonly command: readonly string[];
   readonly combinations: readonly string[];
 }
-
-const fileOf = (path: string): string => (STDIN.test(path) ? '-' : path);
 
 /**
  * Detects a pattern after --input that the shell has expanded, so that the second file is not run
@@ -189,7 +166,7 @@ const tableOptionsOf = (values: FlagValues): TableOptions => {
 };
 
 export const sourcesOfItems = ({ values, operands, command: { name } }: Parsed): Sources => {
-  const inputs = inputsOf(values);
+  const inputs = [values.input ?? []].flat().map(fileOf);
   const { 'each-line': lines, table, null: endsWithNul = false } = values;
   const given = [
     ...(inputs.length > 0 ? ['--input'] : []),
@@ -233,11 +210,26 @@ const checkNoInputs = (values: FlagValues, holdsJob: boolean): void => {
     refuseUsage(`--rerun ${values.rerun} needs the inputs: give the input options too`);
 };
 
-export const inputOf = (inputs: readonly string[], directory: string): Settings['input'] => {
+/** Several paths stay as they were typed, because the names of their inputs begin with them. */
+const inputOf = (inputs: readonly string[], directory: string): Settings['input'] => {
   const [first = null] = inputs;
   if (inputs.length > 1) return inputs;
   return first === null || first === '-' ? first : resolve(directory, first);
 };
+
+/** The options of the host that say which files are inputs, and how they are read. */
+export const fileOptionsOf = (
+  inputs: readonly string[],
+  values: FlagValues,
+  directory: string,
+): Omit<HostOptions, 'output'> => ({
+  input: inputOf(inputs, directory),
+  include: [values.include ?? []].flat(),
+  exclude: [values.exclude ?? []].flat(),
+  nullSeparated: values.null ?? false,
+  rehash: values.rehash ?? false,
+  maxItemBytes: values['max-item-bytes'],
+});
 
 export const workersPerMaster = (processors: number, mastersOnHost: number): number =>
   Math.min(WORKERS_MAX, Math.max(1, Math.floor(processors / mastersOnHost)));
@@ -318,15 +310,9 @@ export const settingsOf = (parsed: Parsed, launched: Launched, host: HostFacts):
     ...(continuesSelection ? { continuesSelection } : {}),
   };
   return {
-    input: inputOf(inputs, host.directory),
-    inputs: {
-      include: [values.include ?? []].flat(),
-      exclude: [values.exclude ?? []].flat(),
-      nullSeparated: values.null ?? false,
-      rehash: values.rehash ?? false,
-      isLocal:
-        values.parent !== undefined || (values.join !== true && place.size === place.localMasters),
-    },
+    ...fileOptionsOf(inputs, values, host.directory),
+    isLocal:
+      values.parent !== undefined || (values.join !== true && place.size === place.localMasters),
     values: items.values,
     output,
     dir,
@@ -334,12 +320,9 @@ export const settingsOf = (parsed: Parsed, launched: Launched, host: HostFacts):
     localMasters: place.localMasters,
     master,
     results: values.results ?? 'files',
-    outLimits: {
-      maxOutFiles: present(values['max-out-files'], '--max-out-files'),
-      ...(values['max-out-bytes'] === undefined ? {} : { maxOutBytes: values['max-out-bytes'] }),
-    },
+    maxOutFiles: present(values['max-out-files'], '--max-out-files'),
+    ...(values['max-out-bytes'] === undefined ? {} : { maxOutBytes: values['max-out-bytes'] }),
     watch: values.watch ?? false,
-    maxItemBytes: values['max-item-bytes'],
     clusterKey:
       values['cluster-key'] === undefined ? null : resolve(host.directory, values['cluster-key']),
     callJournal: callJournal === 'state' ? callJournal : resolve(host.directory, callJournal),
@@ -351,7 +334,6 @@ export const settingsOf = (parsed: Parsed, launched: Launched, host: HostFacts):
     parent: values.parent ?? null,
     leaves: !isRun && values.parent === undefined,
     outputAsTyped,
-    dirAsTyped: values.dir ?? null,
     passedOn: parsed.passedOn,
     combinations: items.combinations,
   };

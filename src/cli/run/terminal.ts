@@ -2,7 +2,11 @@
  * Shares standard error between progress and the output of commands. Progress is buffered while an
  * output is printed, so that it never appears inside one, and the live line is redrawn afterwards.
  */
-const CLEAR_LINE = '\r\u001b[K';
+import { wantsColour } from '../../text/format.ts';
+import { CLEAR_LINE, Progress, progressMode, type ProgressMode } from '../../text/progress.ts';
+import type { Settings } from './settings.ts';
+
+const COLUMNS_UNKNOWN = 80;
 
 export class SharedTerminal {
   /** Buffered progress while the terminal is lent; otherwise null. */
@@ -46,3 +50,26 @@ export class SharedTerminal {
     for (const text of texts) this.write(text);
   }
 }
+
+export const hasColour = (): boolean => wantsColour(process.env, process.stderr.isTTY);
+
+type ProgressFlags = Pick<Settings, 'progress' | 'quiet' | 'isVerbose'>;
+
+export const modeOf = ({ progress, quiet }: ProgressFlags): ProgressMode =>
+  progressMode(progress, { isTTY: process.stderr.isTTY, term: process.env['TERM'], quiet });
+
+export const progressOn = (
+  terminal: SharedTerminal,
+  flags: ProgressFlags & { readonly mayLead: boolean },
+): Progress =>
+  new Progress({
+    mode: modeOf(flags),
+    colour: hasColour(),
+    isVerbose: flags.isVerbose,
+    now: () => performance.now(),
+    mayLead: flags.mayLead,
+    sink: {
+      write: (text) => terminal.write(text),
+      columns: () => process.stderr.columns ?? COLUMNS_UNKNOWN,
+    },
+  });

@@ -19,7 +19,7 @@ import { masterOptionsOf } from '../../api/defaults.ts';
 import { corpusOptions, type HostOptions } from '../../api/host.ts';
 import { namedPlace, type Parsed } from '../flags/parse.ts';
 import { printMessage } from '../output.ts';
-import { inputOf, sourcesOfItems } from '../run/settings.ts';
+import { sourcesOfItems, fileOptionsOf } from '../run/settings.ts';
 
 /** The job that the inputs are for. */
 export interface Target {
@@ -56,19 +56,8 @@ export const hostOf = (
   const place = placeOfJob(words[0], namedPlace(parsed));
   if (place.output === null)
     refuseUsage('add needs the output directory of the job: give --output');
-  const flags = parsed.values;
-  const host = {
-    dir: place.dir,
-    output: place.output,
-    input: inputOf(inputs, workingDirectory()),
-    include: [flags.include ?? []].flat(),
-    exclude: [flags.exclude ?? []].flat(),
-    nullSeparated: flags.null ?? false,
-    rehash: flags.rehash ?? false,
-    maxItemBytes: flags['max-item-bytes'],
-    values,
-    log: LOG,
-  };
+  const files = fileOptionsOf(inputs, parsed.values, workingDirectory());
+  const host = { ...files, dir: place.dir, output: place.output, values, log: LOG };
   return { place, host };
 };
 

@@ -9,18 +9,16 @@ import {
   storedSelector,
   type CancelOutcome,
 } from '../../ledger/steering.ts';
-import { findAmong, ID_CHARACTERS_MIN } from '../../job/item-query.ts';
+import { ID_CHARACTERS_MIN, findResults, idOfFile, refuseAmbiguous } from '../../job/item-query.ts';
 import type { ItemResult } from '../../job/item-result.ts';
 import { placeAmong, type JobPlace } from '../../job/locate.ts';
 import type { JobReader } from '../../job/open.ts';
 import { listResults } from '../../job/results.ts';
-import { idOfFile } from '../commands/logs.ts';
 import { namedPlace, type Parsed } from '../flags/parse.ts';
 import { NO_MASTER, openForSteering, printOutcome, request } from './request.ts';
 
 /** The limit of schemas/control-cancel.json. */
 const ITEMS_PER_CALL = 2_000;
-const NAMES_SHOWN = 3;
 
 const TEXTS: Readonly<Record<CancelOutcome, string>> = {
   'cancelled-running': 'is cancelled, and its command is being ended',
@@ -31,21 +29,10 @@ const TEXTS: Readonly<Record<CancelOutcome, string>> = {
   withdrawn: 'is not cancelled: its input has another content now, which is another item',
 };
 
-type Known = Omit<ItemResult, 'origin'> & { readonly origin?: string };
-
-/** Of the items that a name fits, those of the last run come first, as for `logs`. */
-const itemOf = async (
-  known: readonly (readonly [string, Known])[],
-  query: string,
-): Promise<Known> => {
-  const named = findAmong(known, query);
+const itemOf = async (results: readonly ItemResult[], query: string): Promise<ItemResult> => {
+  const named = findResults(results, query);
   const file = named.length > 0 ? null : await idOfFile(query);
-  const all = (file === null ? named : findAmong(known, file)).map(({ state }) => state);
-  const preferred = [
-    all.filter(({ current }) => current),
-    all.filter(({ superseded }) => !superseded),
-  ];
-  const found = preferred.find(({ length }) => length > 0) ?? all;
+  const found = (file === null ? named : findResults(results, file)).map(({ state }) => state);
   const quoted = JSON.stringify(printable(query));
   const [item] = found;
   if (item === undefined)
@@ -56,31 +43,21 @@ const itemOf = async (
     );
   if (found.length === 1) return item;
   const isShared = found.every(({ name }) => name === item.name);
-  const names = found
-    .slice(0, NAMES_SHOWN)
-    .map((each) => printable(each.origin ?? (isShared ? null : each.name) ?? each.item));
-  const more = found.length > NAMES_SHOWN ? ' …' : '';
-  throw new FlockstepError(
-    'E_USAGE',
-    `${found.length} items fit ${quoted}: ${names.join(', ')}${more}`,
-  );
+  const names = found.map((each) => each.origin ?? (isShared ? null : each.name) ?? each.item);
+  return refuseAmbiguous(quoted, names);
 };
 
 const itemsOf = async (
   job: JobReader,
   { dir, output }: JobPlace,
   queries: readonly string[],
-): Promise<Known[]> => {
+): Promise<ItemResult[]> => {
   const results = await listResults(
     { output: output ?? dir, dir, lastLines: false, unfinished: true },
     job,
   );
-  const known = results.map(({ origin, ...result }): [string, Known] => [
-    result.item,
-    origin === null ? result : { ...result, origin },
-  ]);
-  const items = new Set<Known>();
-  for (const query of queries) items.add(await itemOf(known, query));
+  const items = new Set<ItemResult>();
+  for (const query of queries) items.add(await itemOf(results, query));
   return [...items];
 };
 

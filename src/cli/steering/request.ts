@@ -12,7 +12,7 @@ import type { JobPlace } from '../../job/locate.ts';
 import { findJob, type JobReader } from '../../job/open.ts';
 import { keyFor, steer, type Steered, type SteeringRequest } from '../../job/steer.ts';
 import type { Parsed } from '../flags/parse.ts';
-import { printData, printJson, printMessage } from '../output.ts';
+import { printMessage, printRecord } from '../output.ts';
 
 export const NO_MASTER = 'no master is alive';
 
@@ -77,14 +77,12 @@ export const request = async <T>(
 };
 
 /** Resolves to the exit status. */
-export const printOutcome = async (
+export const printOutcome = (
   { command, values }: Parsed,
   outcome: Omit<Steering, 'schema' | 'command'>,
   lines: readonly string[],
 ): Promise<number> => {
   const record = { schema: 'flockstep-steering-v1', command: command.name, ...outcome };
   invariant(isSteering(record), `the record fits its schema (${whySteering()})`);
-  if (values.json === true) await printJson(record);
-  else await printData(lines.map((line) => `flockstep: ${line}\n`).join(''));
-  return outcome.exitCode;
+  return printRecord(record, values, () => lines.map((line) => `flockstep: ${line}\n`).join(''));
 };

@@ -232,7 +232,7 @@ export const inAllocation = async (parsed: Parsed): Promise<number> => {
   const refusal = await allocation.begin();
   if (refusal !== null) return refusal;
   // A master that fails before it runs has no other outcome than its error.
-  let outcome = failedOutcome('the master has no outcome');
+  let outcome: MasterOutcome = failedOutcome('the master has no outcome');
   const onOutcome = (known: MasterOutcome): void => {
     outcome = known;
     // The batch system may send TERM at any time, and does so in answer to a requeue.

@@ -7,7 +7,7 @@ import { countText } from '../headline.ts';
 import { asTable, el, section } from './dom.ts';
 import { series, wholeNumbers } from './progress.ts';
 import { axisOf, chartPlace, timeSeries, type TimeCharts } from './time-charts.ts';
-import { momentText } from './time.ts';
+import { momentText } from '../time.ts';
 
 const ROWS = 10;
 

@@ -7,7 +7,7 @@ import type { ReportData } from '../data.ts';
 import { countText } from '../headline.ts';
 import { EVERYTHING, Selection, type Filter, type Order, type SortKey } from '../selection.ts';
 import { button, el, section, type Child } from './dom.ts';
-import { momentText, timeText } from './time.ts';
+import { momentText, timeText } from '../time.ts';
 
 const ROW_PX = 28;
 /** Extra rows rendered above and below the visible ones. */

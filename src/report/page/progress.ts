@@ -5,7 +5,7 @@ import { progressOf, type Span, type Totals } from '../figures.ts';
 import { countText } from '../headline.ts';
 import { asTable, section } from './dom.ts';
 import { axisOf, chartPlace, colourOf, timeSeries, type TimeCharts } from './time-charts.ts';
-import { momentText } from './time.ts';
+import { momentText } from '../time.ts';
 
 const STEPS = 400;
 const ROWS = 10;

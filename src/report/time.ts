@@ -1,5 +1,5 @@
 /** Formats times in the reader's time zone, and durations. */
-import { duration } from '../../records/text/words.ts';
+import { duration } from '../records/text/words.ts';
 
 const two = (number: number): string => String(number).padStart(2, '0');
 
@@ -11,6 +11,7 @@ export const clockText = (at: Date, hasSeconds = true): string => {
   return parts.map(two).join(':');
 };
 
+/** Spreadsheets parse this format. */
 export const momentText = (milliseconds: number): string => {
   const at = new Date(milliseconds);
   return `${dayText(at)} ${clockText(at)}`;
