@@ -8,9 +8,8 @@
  * completion counts.
  */
 import { isFlockstepError } from '../records/errors.ts';
-import type { ShardState } from './rules/ledger.ts';
 import type { Outcome, Writer } from './rules/requests.ts';
-import { shardOf } from './rules/ledger.ts';
+import { shardOf, type ShardState } from './rules/ledger.ts';
 import type { TakenLease } from './rules/lease.ts';
 import type { ItemState } from '../records/items/item.ts';
 import type { Transaction } from '../records/record-kinds.ts';

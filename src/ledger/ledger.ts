@@ -46,7 +46,7 @@ import {
 import { identityRuleOf } from '../records/legacy/identity-rule.ts';
 import { LOCK_TIMEOUT_MS } from './shard/lock.ts';
 
-export type { AttemptResult, ItemState, Lease, LedgerOptions, LedgerPorts, Moved };
+export type { AttemptResult, Lease, Moved };
 
 export class Ledger {
   readonly counters: LedgerCounters = freshCounters();

@@ -17,18 +17,9 @@ export interface EarlierAttempt {
 /**
  * The input of `reportData`. Inherited fields are copied as they are. Times are Unix milliseconds.
  */
-export interface JobFacts extends Omit<
+export interface JobFacts extends Pick<
   ReportData,
-  | 'version'
-  | 'from'
-  | 'items'
-  | 'words'
-  | 'retried'
-  | 'parameters'
-  | 'hosts'
-  | 'outcomes'
-  | 'lines'
-  | 'causes'
+  'madeAt' | 'place' | 'state' | 'events' | 'commands' | 'machines' | 'proof' | 'coverage'
 > {
   readonly results: readonly ItemResult[];
   readonly attempts: readonly EarlierAttempt[];
@@ -66,6 +57,18 @@ class StringTable {
   }
 }
 
+/** Returns a function like `indexOf`, which stores `otherwise` once the texts exceed LINES_CHARACTERS. */
+const budgeted = (otherwise: string): ((words: StringTable, text: string) => number) => {
+  let left = LINES_CHARACTERS;
+  return (words, text) => {
+    if (left < text.length) return words.indexOf(otherwise);
+    const known = words.list.length;
+    const place = words.indexOf(text);
+    if (words.list.length > known) left -= text.length;
+    return place;
+  };
+};
+
 const outcomeOf = (result: ItemResult): string => {
   if (result.timedOut) return 'timed out';
   return result.signal ?? (result.exitStatus === null ? '' : `exit ${result.exitStatus}`);
@@ -87,16 +90,10 @@ const shortLine = (line: string): string =>
 
 const linesOf = (results: readonly ItemResult[]): { lines: string[]; line: number[] } => {
   const words = new StringTable();
-  let left = LINES_CHARACTERS;
-  const line = results.map(({ status, lastLine }) => {
-    if (status === 'failed') return words.indexOf(lastLine);
-    const cut = shortLine(lastLine);
-    if (left < cut.length) return words.indexOf('');
-    const known = words.list.length;
-    const place = words.indexOf(cut);
-    if (words.list.length > known) left -= cut.length;
-    return place;
-  });
+  const store = budgeted('');
+  const line = results.map(({ status, lastLine }) =>
+    status === 'failed' ? words.indexOf(lastLine) : store(words, shortLine(lastLine)),
+  );
   return { lines: words.list, line };
 };
 
@@ -143,19 +140,14 @@ const fieldColumnsOf = (
   parameters: readonly Parameter[],
 ): Parameter[] => {
   const taken = new Set([...HEADINGS, ...parameters.map(({ name }) => name)]);
-  let left = LINES_CHARACTERS;
+  const store = budgeted('…');
   return fieldNamesOf(results)
     .slice(0, FIELDS_MAX)
     .map((name) => {
       const words = new StringTable();
       const value = results.map(({ fields }) => {
         const text = shortLine(fields?.find((field) => field.name === name)?.text ?? '');
-        if (text === '') return -1;
-        if (left < text.length) return words.indexOf('…');
-        const known = words.list.length;
-        const place = words.indexOf(text);
-        if (words.list.length > known) left -= text.length;
-        return place;
+        return text === '' ? -1 : store(words, text);
       });
       const heading = taken.has(name) || /^$|^\./.test(name) ? `.${name}` : name;
       return { name: shortLine(heading), values: words.list, value };

@@ -20,35 +20,26 @@ import type {
 } from '../ports/inputs.ts';
 import { catalogInMemory, type SourceCatalog } from '../ports/sources.ts';
 import { outputLayout } from '../records/output-layout.ts';
-import type { Patterns } from '../inputs/files/filters.ts';
-import type { IdentifierOptions } from '../inputs/files/identifier.ts';
 import type { InputSource } from '../inputs/files/source.ts';
 import { InputStore, openStored } from '../inputs/files/store.ts';
-import { Inputs } from '../inputs/files/file-inputs.ts';
+import { Inputs, type InputsOptions } from '../inputs/files/file-inputs.ts';
 import { KeptContents, type Kept } from '../inputs/kept.ts';
 import { RealOutputFiles } from '../fs/output-files.ts';
 import { whyNoRoom } from '../fs/mount/free-space.ts';
 import type { Values } from '../inputs/values/value-inputs.ts';
 
-export interface CorpusOptions extends Omit<IdentifierOptions, 'bytesMax'> {
+/** By default all files are inputs, and the catalog is in memory only. */
+export interface CorpusOptions extends Partial<Omit<InputsOptions, 'bytesMax' | 'sources'>> {
   readonly epoch: string;
   /** The coordination directory on this host. */
   readonly directory: string;
   /** The output directory on this host. It must exist. */
   readonly output: string;
   readonly input: InputSource | readonly InputSource[];
-  /** The lines of lists end with NUL (--null). */
-  readonly isNull?: boolean;
-  /** Selects the files of input directories. Default: all files. */
-  readonly patterns?: Patterns;
-  /** All masters run on this host, so each can open a listed file by its path. */
-  readonly isLocal?: boolean;
   /** If set, the items are these values instead of files. */
   readonly values?: Values | null;
   /** An earlier incarnation of this master has had the pipes among the inputs. */
   readonly skipsPipes?: boolean;
-  /** Keeps scanning the input directories for new files. */
-  readonly watch?: boolean;
   /** Default: no limit for an input that stays in place, and ITEM_BYTES_MAX_DEFAULT for a copy. */
   readonly itemBytesMax?: number | undefined;
   readonly outputFilesMax?: number | undefined;
@@ -59,15 +50,10 @@ export interface CorpusOptions extends Omit<IdentifierOptions, 'bytesMax'> {
   readonly results?: 'files' | 'table';
   /** Holds the job's copies of inputs. Default: a store in the coordination directory. */
   readonly store?: InputStore;
-  /** Records the job's input directories and tables. Default: in memory only. */
-  readonly catalog?: SourceCatalog;
   /** See `InputPort.inputOptions`. */
   readonly inputOptions?: string;
-  /** See `RootsOptions.isAddition` and `ReaderOptions.copiesUnshared`. */
+  /** See `RootsOptions.isAddition`. */
   readonly isAddition?: boolean;
-  readonly copiesUnshared?: boolean;
-  /** Receives one-line notices about the inputs for the user. */
-  readonly remark?: (text: string) => void;
 }
 
 export class RealCorpus extends ResultStore implements CorpusPort {

@@ -31,8 +31,6 @@ import {
 } from '../records/findings/lock-advice.ts';
 import type { LockKind } from '../records/lock-kinds.ts';
 
-export type { Doctor };
-
 type MountOf = HostFacts['mount'] & { readonly mountPoint: string };
 
 export interface DoctorSources {

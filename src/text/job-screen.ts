@@ -3,18 +3,15 @@ import type { Status } from '../records/generated/status.ts';
 import { fit, widthOf } from '../records/text/columns.ts';
 import { campaignLines } from './campaign.ts';
 import {
-  failureColumns,
-  failureHead,
-  failureLine,
-  hostHead,
-  hostLine,
   hostRows,
   idleLine,
   isIdle,
-  nameColumns,
   sorted,
+  failureTable,
+  hostTable,
   type HostRow,
   type Sort,
+  type Failure,
 } from './job-tables.ts';
 import { absentLines, headline, rateText } from './status-text.ts';
 import { bar } from './progress.ts';
@@ -29,8 +26,6 @@ export interface Line {
   readonly text: string;
   readonly how?: 'red' | 'green' | 'yellow' | 'bold' | 'inverse';
 }
-
-type Failure = NonNullable<Status['failures']>[number];
 
 /** A selectable row: a host, which opens its slowest item, or a failure. */
 export interface Entry {
@@ -116,16 +111,11 @@ const endLines = ({ status, results }: JobScreen): Line[] => {
     return proof === null || proof.error === ''
       ? []
       : [{ text: `the proof of the lock failed: ${proof.error}`, how: 'red' }];
+  const last = { text: `results:  ${results}` };
+  if (abort === null) return [last];
   return [
-    ...(abort === null
-      ? []
-      : [
-          {
-            text: `ended by master ${abort.rank}, ${abort.code}: ${abort.text}`,
-            how: 'red' as const,
-          },
-        ]),
-    { text: `results:  ${results}` },
+    { text: `ended by master ${abort.rank}, ${abort.code}: ${abort.text}`, how: 'red' },
+    last,
   ];
 };
 
@@ -136,18 +126,14 @@ const selectableLine = (text: string, isChosen: boolean, how?: Line['how']): Lin
 
 const hostLines = (screen: JobScreen, columns: number, room: number): Line[] => {
   const rows = busyHosts(screen);
-  const names = rows.map(({ host }) => host);
-  const widths = nameColumns(names, columns);
+  const { head, line } = hostTable(rows, screen.sort, columns);
   const at = rows.findIndex((row) => hostKey(row) === screen.chosen);
   const isCut = rows.length > room;
   const shown = windowOf(rows, isCut ? room - 1 : room, at);
   return [
+    { text: `${INDENT}${head}`, how: 'bold' },
     ...shown.map((row) =>
-      selectableLine(
-        hostLine(row, widths, columns - MARK.length),
-        hostKey(row) === screen.chosen,
-        row.silent > 0 ? 'red' : undefined,
-      ),
+      selectableLine(line(row), hostKey(row) === screen.chosen, row.silent > 0 ? 'red' : undefined),
     ),
     ...(isCut ? [{ text: `${INDENT}and ${rows.length - shown.length} more hosts` }] : []),
   ];
@@ -155,16 +141,12 @@ const hostLines = (screen: JobScreen, columns: number, room: number): Line[] => 
 
 const failureLines = (screen: JobScreen, columns: number, room: number): Line[] => {
   const failures = newestFailures(screen.status);
-  const widths = failureColumns(failures, columns);
+  const { head, line } = failureTable(failures, columns);
   const at = failures.findIndex((each) => failureKey(each) === screen.chosen);
   return [
-    { text: `${INDENT}${failureHead(widths, columns - MARK.length)}`, how: 'bold' },
+    { text: `${INDENT}${head}`, how: 'bold' },
     ...windowOf(failures, room, at).map((each) =>
-      selectableLine(
-        failureLine(each, widths, columns - MARK.length),
-        failureKey(each) === screen.chosen,
-        'red',
-      ),
+      selectableLine(line(each), failureKey(each) === screen.chosen, 'red'),
     ),
   ];
 };
@@ -189,15 +171,11 @@ const headLines = (status: Status, columns: number): Line[] => {
 };
 
 export const jobLines = (screen: JobScreen, size: Size): Line[] => {
-  const { status, sort, remark } = screen;
+  const { status, remark } = screen;
   const { columns, rows } = size;
   const hosts = busyHosts(screen);
   const idle = status.state === 'running' ? hostRows(status.masters).filter(isIdle) : [];
   const failures = newestFailures(status);
-  const widths = nameColumns(
-    hosts.map(({ host }) => host),
-    columns,
-  );
   const top: Line[] = [
     ...headLines(status, columns),
     { text: progressLine(status), how: 'green' },
@@ -208,10 +186,6 @@ export const jobLines = (screen: JobScreen, size: Size): Line[] => {
       .map((text) => ({ text, how: 'red' as const })),
     { text: '' },
   ];
-  const head: Line = {
-    text: `${INDENT}${hostHead(sort, widths, columns - MARK.length)}`,
-    how: 'bold',
-  };
   const fixed =
     top.length +
     (hosts.length > 0 ? 1 : 0) +
@@ -220,8 +194,8 @@ export const jobLines = (screen: JobScreen, size: Size): Line[] => {
   const [ofHosts, ofFailures] = divideRows(rows - 1 - fixed, hosts.length, failures.length);
   const middle = [
     ...top,
-    ...(hosts.length > 0 ? [head, ...hostLines(screen, columns, ofHosts)] : []),
-    ...(idle.length > 0 ? [{ text: `${INDENT}${idleLine(idle, columns - INDENT.length)}` }] : []),
+    ...(hosts.length > 0 ? hostLines(screen, columns, ofHosts) : []),
+    ...(idle.length > 0 ? [{ text: `${INDENT}${idleLine(idle, columns)}` }] : []),
     ...(ofFailures > 0 ? [{ text: '' }, ...failureLines(screen, columns, ofFailures)] : []),
   ];
   return filled(middle, remark === '' ? KEYS : remark, size);

@@ -5,7 +5,7 @@ import { fit, widthOf } from '../records/text/columns.ts';
 import { plural } from '../records/text/words.ts';
 
 export type Master = Status['masters'][number];
-type Failure = NonNullable<Status['failures']>[number];
+export type Failure = NonNullable<Status['failures']>[number];
 
 /** The sum over the masters of one host. */
 export interface HostRow {
@@ -79,45 +79,61 @@ const HOST_COLUMNS_MIN = 8;
 const NUMBER_COLUMNS = { busy: 7, done: 8, failed: 6, seen: 7 } as const;
 
 /** Width of a column of names on a terminal with `columns` columns. */
-export const nameColumns = (names: readonly string[], columns: number): number =>
+const nameColumns = (names: readonly string[], columns: number): number =>
   Math.min(
     Math.max(HOST_COLUMNS_MIN, ...names.map(widthOf)),
     Math.max(HOST_COLUMNS_MIN, Math.floor(columns / 4)),
   );
 
-const cells = (texts: Readonly<Record<Sort, string>>, width: number, columns: number): string => {
-  const numbers = (['busy', 'done', 'failed', 'seen'] as const).map((name) =>
-    texts[name].padStart(NUMBER_COLUMNS[name]),
-  );
-  return fit([fit(texts.host, width), ...numbers, texts.slowest].join('  '), columns).trimEnd();
+type HostTexts = Readonly<Record<Sort, string>>;
+
+/** A table without the two columns of its indentation. */
+export interface Table<Row> {
+  readonly head: string;
+  readonly line: (row: Row) => string;
+}
+
+const INDENT_COLUMNS = 2;
+
+const joined = (cells: readonly string[], columns: number): string =>
+  fit(cells.join('  '), columns - INDENT_COLUMNS).trimEnd();
+
+/** The table for these hosts on a terminal with `columns` columns. It marks the `sort` column. */
+export const hostTable = (
+  rows: readonly HostRow[],
+  sort: Sort | null,
+  columns: number,
+): Table<HostRow> => {
+  const hosts = rows.map(({ host }) => host);
+  const width = nameColumns(hosts, columns);
+  const lineOf = (texts: HostTexts): string => {
+    const numbers = (['busy', 'done', 'failed', 'seen'] as const).map((name) =>
+      texts[name].padStart(NUMBER_COLUMNS[name]),
+    );
+    return joined([fit(texts.host, width), ...numbers, texts.slowest], columns);
+  };
+  const titles = Object.fromEntries(
+    SORTS.map((name) => [name, name === sort ? `${name}*` : name]),
+  ) as HostTexts;
+  return {
+    head: lineOf({ ...titles, slowest: `${titles.slowest} item` }),
+    line: (row) => lineOf(textsOf(row)),
+  };
 };
 
-export const hostHead = (sort: Sort | null, width: number, columns: number): string => {
-  const title = (name: Sort): string => (name === sort ? `${name}*` : name);
-  const { host, busy, done, failed, seen } = Object.fromEntries(
-    SORTS.map((name) => [name, title(name)]),
-  ) as Record<Sort, string>;
-  const slowest = `${title('slowest')} item`;
-  return cells({ host, busy, done, failed, seen, slowest }, width, columns);
-};
-
-export const hostLine = (row: HostRow, width: number, columns: number): string => {
+const textsOf = (row: HostRow): HostTexts => {
   const { host, masters, silent, slowest } = row;
   const lost = masters === 1 ? 'no sign of life' : `${silent} of ${masters} masters are silent`;
   const item =
     slowest === null ? '' : `${roughly(slowest.seconds)}  ${slowest.name || slowest.item}`;
-  return cells(
-    {
-      host: host === '' ? '(no name)' : host,
-      busy: `${row.busy}/${row.workers}`,
-      done: `${row.done}`,
-      failed: `${row.failed}`,
-      seen: roughly(row.seenSeconds),
-      slowest: silent > 0 ? lost : item,
-    },
-    width,
-    columns,
-  );
+  return {
+    host: host === '' ? '(no name)' : host,
+    busy: `${row.busy}/${row.workers}`,
+    done: `${row.done}`,
+    failed: `${row.failed}`,
+    seen: roughly(row.seenSeconds),
+    slowest: silent > 0 ? lost : item,
+  };
 };
 
 /** Lists all idle hosts on one line. */
@@ -126,43 +142,22 @@ export const idleLine = (rows: readonly HostRow[], columns: number): string => {
   // A master that has just joined has not reported its workers yet.
   const having = workers === 0 ? '' : ` with ${plural(workers, 'worker')}`;
   const head = `idle: ${plural(rows.length, 'host')}${having}: `;
-  return fit(`${head}${rows.map(({ host }) => host).join(', ')}`, columns).trimEnd();
+  return joined([`${head}${rows.map(({ host }) => host).join(', ')}`], columns);
 };
 
 const AGO_COLUMNS = 6;
 const FAILURE_TITLE = 'failed item';
 
-/** Widths of the item and host columns on a terminal with `columns` columns. */
-export const failureColumns = (
-  failures: readonly Failure[],
-  columns: number,
-): readonly [number, number] => {
+export const failureTable = (failures: readonly Failure[], columns: number): Table<Failure> => {
   const items = failures.map(({ name, item }) => name || item);
   const hosts = failures.map(({ host }) => host);
-  return [
-    Math.max(FAILURE_TITLE.length, nameColumns(items, columns)),
-    nameColumns(hosts, columns / 2),
-  ];
-};
-
-/** `wide` is the result of `failureColumns`. */
-export const failureHead = (width: readonly [number, number], columns: number): string =>
-  failureCells([FAILURE_TITLE, 'ago', 'host', 'why'], width, columns);
-
-export const failureLine = (
-  { host, item, name, reason, lastLine, secondsAgo }: Failure,
-  width: readonly [number, number],
-  columns: number,
-): string => {
-  const why = lastLine === '' ? reason : `${reason}: ${lastLine}`;
-  return failureCells([name || item, roughly(secondsAgo), host, why], width, columns);
-};
-
-const failureCells = (
-  [item, ago, host, why]: readonly [string, string, string, string],
-  width: readonly [number, number],
-  columns: number,
-): string => {
-  const cells = [fit(item, width[0]), ago.padStart(AGO_COLUMNS), fit(host, width[1]), why];
-  return fit(cells.join('  '), columns).trimEnd();
+  const itemWidth = Math.max(FAILURE_TITLE.length, nameColumns(items, columns));
+  const hostWidth = nameColumns(hosts, columns / 2);
+  const lineOf = (item: string, ago: string, host: string, why: string): string =>
+    joined([fit(item, itemWidth), ago.padStart(AGO_COLUMNS), fit(host, hostWidth), why], columns);
+  const line = ({ host, item, name, reason, lastLine, secondsAgo }: Failure): string => {
+    const why = lastLine === '' ? reason : `${reason}: ${lastLine}`;
+    return lineOf(name || item, roughly(secondsAgo), host, why);
+  };
+  return { head: lineOf(FAILURE_TITLE, 'ago', 'host', 'why'), line };
 };

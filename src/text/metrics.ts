@@ -38,8 +38,8 @@ const labelText = (labels: Readonly<Record<string, string>>): string =>
     .join(',');
 
 interface Metric {
+  /** By the convention of Prometheus, it ends in `_total` exactly if the metric is a counter. */
   readonly name: string;
-  readonly type: 'gauge' | 'counter';
   readonly help: string;
   /** Either one sample, or one per value of an additional label. */
   readonly samples: readonly {
@@ -48,71 +48,65 @@ interface Metric {
   }[];
 }
 
+const one = (value: number | null): Metric['samples'] => (value === null ? [] : [{ value }]);
+
+const by = (label: string, values: Readonly<Record<string, number>>): Metric['samples'] =>
+  Object.entries(values).map(([name, value]) => ({ value, labels: { [label]: name } }));
+
 const metricsOf = (facts: MetricsFacts): readonly Metric[] => {
   const { figures, recent, proofAgeSeconds, exitStatus } = facts;
   const { pending, leased, done, committing, failed } = facts.items;
-  const items = Object.entries({ pending, running: leased, done: done + committing, failed });
+  const items = { pending, running: leased, done: done + committing, failed };
   // A master that ended before it read the ledger has no counts to report.
-  const areKnown = exitStatus === 0 || items.some(([, count]) => count > 0);
-  const one = (value: number | null): Metric['samples'] => (value === null ? [] : [{ value }]);
+  const areKnown = exitStatus === 0 || Object.values(items).some((count) => count > 0);
   return [
     {
       name: 'flockstep_items',
-      type: 'gauge',
       help: 'Items of the whole job by state.',
-      samples: areKnown ? items.map(([state, value]) => ({ value, labels: { state } })) : [],
+      samples: areKnown ? by('state', items) : [],
     },
     {
       name: 'flockstep_items_ended_per_second',
-      type: 'gauge',
       help: 'Items of the whole job that ended in the last minute, for each second.',
       samples: one(recent === null || recent.ms === 0 ? null : (1000 * recent.ended) / recent.ms),
     },
     {
       name: 'flockstep_masters',
-      type: 'gauge',
       help: 'Masters that work on the job.',
       samples: one(figures.masters),
     },
     {
       name: 'flockstep_workers',
-      type: 'gauge',
       help: 'Commands that this process can run at once.',
       samples: one(figures.workers),
     },
     {
       name: 'flockstep_workers_busy',
-      type: 'gauge',
       help: 'Commands that this process runs now.',
       samples: one(figures.busy),
     },
     {
       name: 'flockstep_command_failures_total',
-      type: 'counter',
       help: 'Commands of this process that failed; an item may have several tries.',
       samples: one(figures.failures),
     },
     {
       name: 'flockstep_command_seconds_total',
-      type: 'counter',
       help: 'Time that the commands of this process took.',
       samples: one(figures.commandMs / 1000),
     },
     {
       name: 'flockstep_proof_age_seconds',
-      type: 'gauge',
       help: 'Time since the lock of the shared directory was last proved between hosts.',
       samples: one(proofAgeSeconds),
     },
     {
       name: 'flockstep_ended',
-      type: 'gauge',
       help: 'Whether this process has ended its part of the job: 0 or 1.',
       samples: one(exitStatus === null ? 0 : 1),
     },
     {
       name: 'flockstep_exit_status',
-      type: 'gauge',
       help: 'Exit status of this process, once it has ended its part of the job.',
       samples: one(exitStatus),
     },
@@ -122,38 +116,31 @@ const metricsOf = (facts: MetricsFacts): readonly Metric[] => {
 const campaignMetrics = ({ campaign, exitStatus }: MetricsFacts): readonly Metric[] => {
   if (campaign === undefined) return [];
   const { edges, kept, discarded, imported, crashes, hangs, secondsSinceNewEdge } = campaign;
-  const by = (label: string, values: Readonly<Record<string, number>>): Metric['samples'] =>
-    Object.entries(values).map(([name, value]) => ({ value, labels: { [label]: name } }));
   // The final file stays in place, so an age in it would soon be wrong.
   const hasAge = secondsSinceNewEdge !== undefined && exitStatus === null;
   return [
     {
       name: 'flockstep_edges',
-      type: 'gauge',
       help: 'Edges that the whole job has covered.',
       samples: [{ value: edges }],
     },
     {
       name: 'flockstep_children',
-      type: 'gauge',
       help: 'Children of the whole job by verdict.',
       samples: by('verdict', { kept, discarded }),
     },
     {
       name: 'flockstep_imports',
-      type: 'gauge',
       help: 'Files of fuzzers that the whole job has kept.',
       samples: [{ value: imported }],
     },
     {
       name: 'flockstep_findings',
-      type: 'gauge',
       help: 'Findings of the whole job by kind.',
       samples: by('kind', { crash: crashes, hang: hangs }),
     },
     {
       name: 'flockstep_new_edge_age_seconds',
-      type: 'gauge',
       help: 'Time since any host last reached a new edge.',
       samples: hasAge ? [{ value: secondsSinceNewEdge }] : [],
     },
@@ -163,9 +150,9 @@ const campaignMetrics = ({ campaign, exitStatus }: MetricsFacts): readonly Metri
 export const metricsText = (facts: MetricsFacts): string =>
   [...metricsOf(facts), ...campaignMetrics(facts)]
     .filter(({ samples }) => samples.length > 0)
-    .flatMap(({ name, type, help, samples }) => [
+    .flatMap(({ name, help, samples }) => [
       `# HELP ${name} ${help}`,
-      `# TYPE ${name} ${type}`,
+      `# TYPE ${name} ${name.endsWith('_total') ? 'counter' : 'gauge'}`,
       ...samples.map(
         ({ value, labels = {} }) =>
           `${name}{${labelText({ ...facts.labels, ...labels })}} ${value}`,

@@ -3,19 +3,16 @@ import type { Status } from '../records/generated/status.ts';
 import { leftText } from '../records/time-left.ts';
 import { campaignLines } from './campaign.ts';
 import {
-  failureColumns,
-  failureHead,
-  failureLine,
-  hostHead,
-  hostLine,
   hostRows,
   idleLine,
   isIdle,
-  nameColumns,
   roughly,
   sorted,
+  failureTable,
+  hostTable,
   type HostRow,
   type Master,
+  type Failure,
 } from './job-tables.ts';
 import { allocationsText, earlyRefusals } from './allocations.ts';
 import { outsideLines, withinSelection } from './selection-text.ts';
@@ -137,26 +134,19 @@ export const absentLines = (status: Status): string[] => {
 };
 
 const tableLines = (rows: readonly HostRow[], columns: number): string[] => {
-  const wide = nameColumns(
-    rows.map(({ host }) => host),
-    columns,
-  );
+  const { head, line } = hostTable(rows, null, columns);
   const idle = rows.filter(isIdle);
   const busy = sorted(rows, 'host').filter((row) => !isIdle(row));
   return [
-    ...(busy.length === 0 ? [] : [`  ${hostHead(null, wide, columns - 2)}`]),
-    ...busy.map((row) => `  ${hostLine(row, wide, columns - 2)}`),
-    ...(idle.length === 0 ? [] : [`  ${idleLine(idle, columns - 2)}`]),
-  ];
+    ...(busy.length === 0 ? [] : [head, ...busy.map(line)]),
+    ...(idle.length === 0 ? [] : [idleLine(idle, columns)]),
+  ].map((text) => `  ${text}`);
 };
 
-const failureLines = (failures: NonNullable<Status['failures']>, columns: number): string[] => {
+const failureLines = (failures: readonly Failure[], columns: number): string[] => {
   if (failures.length === 0) return [];
-  const wide = failureColumns(failures, columns);
-  return [
-    `  ${failureHead(wide, columns - 2)}`,
-    ...failures.toReversed().map((each) => `  ${failureLine(each, wide, columns - 2)}`),
-  ];
+  const { head, line } = failureTable(failures, columns);
+  return [head, ...failures.toReversed().map(line)].map((text) => `  ${text}`);
 };
 
 /** Ends with a newline. */

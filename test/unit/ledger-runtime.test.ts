@@ -422,9 +422,9 @@ test('job.json: first comer decides, shards must fit, configuration is reported,
   const created = await open({});
   assert.equal(created.created, true);
   const again = await open({ incarnation: second });
-  assert.deepEqual([again.created, again.sameConfiguration], [false, true]);
+  assert.equal(again.created, false);
   assert.equal(again.job.incarnation, first);
-  assert.equal((await open({ configuration: 'b'.repeat(64) })).sameConfiguration, false);
+  assert.deepEqual((await open({ configuration: 'b'.repeat(64) })).job, created.job);
   await assert.rejects(open({ shards: 8 }), goldenError(t, 'E_RENDEZVOUS'));
   assert.equal((await open({ shards: null })).job.shards, 16, 'the job keeps its own');
   const path = layout.job(epoch);

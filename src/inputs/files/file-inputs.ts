@@ -48,6 +48,7 @@ import { yieldToEventLoop } from '../../fs/listing.ts';
 export interface InputsOptions extends ReaderOptions {
   readonly sources: readonly InputSource[];
   readonly catalog: SourceCatalog;
+  /** Keeps scanning the input directories for new files. */
   readonly watch: boolean;
   readonly patterns: Patterns;
   /** The lines of lists end with NUL (--null). */
@@ -313,7 +314,7 @@ export class Inputs {
     });
     let hasLists = !this.lists.isEmpty;
     try {
-      await watched.open();
+      await watched.hints.open();
       while (share.signal?.aborted !== true) {
         if (hasLists && share.rank === 0) {
           hasLists = false;
@@ -336,7 +337,7 @@ export class Inputs {
         await watched.wait(share.signal);
       }
     } finally {
-      await watched.close();
+      await watched.hints.close();
     }
   }
 

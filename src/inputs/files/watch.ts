@@ -27,7 +27,7 @@ export interface NewInput extends ListedInput {
 
 export class WatchedDirectories {
   private readonly cursors: { source: DirectorySource; cursor: InputCursor }[];
-  private readonly hints: InputHints;
+  readonly hints: InputHints;
   private readonly selection: InputSelection;
   private readonly roots: ListingOptions['roots'];
 
@@ -51,14 +51,6 @@ export class WatchedDirectories {
     return this.cursors.flatMap(({ source: { prefix = '' }, cursor }) =>
       [...cursor.jobDirectories].map((name) => prefix + name),
     );
-  }
-
-  open(): Promise<void> {
-    return this.hints.open();
-  }
-
-  close(): Promise<void> {
-    return this.hints.close();
   }
 
   /** The files that have settled since the last poll. */

@@ -121,7 +121,11 @@ export function* linesOf(text: Buffer, isNull = false): Generator<Line> {
 /** Reads and decodes a list. Returns an empty text if `signal` is aborted. */
 export const readListText = async (
   stream: Readable,
-  about: { readonly what: string; readonly isNull: boolean; readonly signal?: AbortSignal },
+  about: {
+    readonly what: string;
+    readonly isNull: boolean;
+    readonly signal: AbortSignal | undefined;
+  },
 ): Promise<Buffer> => {
   try {
     return decoded(await readText(stream, about), about.isNull);

@@ -103,7 +103,7 @@ export class ListedInputs {
   }
 
   private textOf(source: ListSource, { signal }: ScanShare): Promise<Buffer> {
-    return readList(source, { isNull: this.isNull, ...(signal === undefined ? {} : { signal }) });
+    return readList(source, { isNull: this.isNull, signal });
   }
 
   private async *scanLines(text: Buffer, scan: SourceScan): AsyncIterable<ScanEntry> {

@@ -43,7 +43,7 @@ export const titleOf = (source: ListSource): string =>
 
 export const readList = (
   source: ListSource,
-  { isNull, signal }: { readonly isNull: boolean; readonly signal?: AbortSignal },
+  { isNull, signal }: { readonly isNull: boolean; readonly signal?: AbortSignal | undefined },
 ): Promise<Buffer> => {
   const stream =
     source.kind === 'stdin'
@@ -52,8 +52,7 @@ export const readList = (
         ? openPipe(source.path)
         : createReadStream(source.path);
   if (signal !== undefined) addAbortSignal(signal, stream);
-  const about = { what: titleOf(source), isNull };
-  return readListText(stream, signal === undefined ? about : { ...about, signal });
+  return readListText(stream, { what: titleOf(source), isNull, signal });
 };
 
 /** A directory that relative lines start from, and the prefix for the names of such inputs. */

@@ -50,23 +50,17 @@ interface ValuesOptions {
 }
 
 export class Values {
-  private readonly onValues: ValuesOptions['onValues'];
-  private readonly needs: ValuesOptions['needs'];
   private readonly spec: ValuesSpec;
-  private readonly command: readonly string[];
-  private readonly remark: (text: string) => void;
+  private readonly options: ValuesOptions;
   private loaded: Promise<Loaded> | null = null;
   private hasRemarked = false;
   /** The lines whose refusal has been reported. */
   private readonly refused = new Set<number>();
 
   /** The placeholders of `command` are checked against the table's columns. */
-  constructor(spec: ValuesSpec, { command, remark, onValues, needs }: ValuesOptions) {
+  constructor(spec: ValuesSpec, options: ValuesOptions) {
     this.spec = spec;
-    this.command = command;
-    this.remark = remark;
-    this.onValues = onValues;
-    this.needs = needs;
+    this.options = options;
   }
 
   /**
@@ -82,7 +76,7 @@ export class Values {
     if (share.rank !== 0) return;
     const { columns, entries, isDistinct, remarks } = await this.load(share.signal);
     if (!this.hasRemarked)
-      for (const text of [...remarks, ...this.taken(columns)]) this.remark(text);
+      for (const text of [...remarks, ...this.taken(columns)]) this.options.remark(text);
     this.hasRemarked = true;
     const columnOrder = await this.columnOrder(columns, share, catalog);
     const names = new Names();
@@ -103,7 +97,7 @@ export class Values {
         name: columns[at] as string,
         value: entry.values[at] as string,
       }));
-      this.onValues?.(values);
+      this.options.onValues?.(values);
       const text = escapeRawBytes(values.map(({ value }) => value).join(' '));
       // An escaped value can equal a value that was typed with a backslash.
       const isUnique = isDistinct && !text.includes('\\x') && text.length <= NAME_CHARACTERS_MAX;
@@ -134,7 +128,7 @@ export class Values {
   ): Promise<readonly number[]> {
     if (this.spec.kind !== 'table' || columns.length === 0) return [...columns.keys()];
     const { order, remark } = await persist(() => recordColumns(catalog, columns));
-    if (remark !== null) this.remark(remark);
+    if (remark !== null) this.options.remark(remark);
     return order;
   }
 
@@ -150,8 +144,8 @@ export class Values {
   }
 
   private load(signal?: AbortSignal): Promise<Loaded> {
-    this.loaded ??= load(this.spec, this.command, signal).then((loaded) => {
-      if (this.needs !== undefined) checkNeeds(this.spec, loaded, this.needs);
+    this.loaded ??= load(this.spec, this.options.command, signal).then((loaded) => {
+      if (this.options.needs !== undefined) checkNeeds(this.spec, loaded, this.options.needs);
       return loaded;
     });
     return this.loaded;

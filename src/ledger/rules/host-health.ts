@@ -7,7 +7,7 @@
  * first.
  */
 import type { Transaction } from '../../records/record-kinds.ts';
-import type { ItemState } from '../../records/items/item.ts';
+import type { Items } from './lease.ts';
 
 /** How long an item that failed on this member is left to the others, which may be busy. */
 const ELSEWHERE_MS = 10_000;
@@ -41,8 +41,6 @@ interface MemberHealth {
   taken: number;
   reportedFailing: boolean | null;
 }
-
-type Items = { readonly get: (item: string) => ItemState | undefined };
 
 export class HostHealth {
   /** When each item failed on each member. */

@@ -236,6 +236,8 @@ export const cancelItem = (
   return { ...item, phase: 'failed', grants: token + 1, owner, reason, cancelled: true };
 };
 
+export type Items = Pick<ReadonlyMap<string, ItemState>, 'get'>;
+
 export interface TakenLease {
   readonly item: string;
   readonly token: number;
@@ -248,7 +250,7 @@ export interface TakenLease {
 export const revokedFrom = (
   owner: string,
   { operations }: Pick<Transaction, 'operations'>,
-  items: { readonly get: (item: string) => ItemState | undefined },
+  items: Items,
 ): TakenLease[] =>
   operations.flatMap((operation) =>
     (operation.kind === 'revoke' || operation.kind === 'cancel') &&
@@ -258,10 +260,7 @@ export const revokedFrom = (
   );
 
 export const leasesOf = (
-  state: {
-    readonly leased: Iterable<string>;
-    readonly items: { readonly get: (item: string) => ItemState | undefined };
-  },
+  state: { readonly leased: Iterable<string>; readonly items: Items },
   owner: string,
 ): TakenLease[] => {
   const found: TakenLease[] = [];
@@ -283,7 +282,7 @@ export const wasRevokedSince = (after: ItemState | undefined, token: number): bo
  */
 export const wasApplied = (
   { operations }: Pick<Transaction, 'operations'>,
-  items: { readonly get: (item: string) => ItemState | undefined },
+  items: Items,
   owner: string,
 ): boolean =>
   operations.some((operation) => {
@@ -298,10 +297,7 @@ export const wasApplied = (
  */
 export const expiringWith = (
   { operations: [first] }: Pick<Transaction, 'operations'>,
-  state: {
-    readonly leased: Iterable<string>;
-    readonly items: { readonly get: (item: string) => ItemState | undefined };
-  },
+  state: { readonly leased: Iterable<string>; readonly items: Items },
 ): TakenLease[] => {
   if (first?.kind !== 'view') return [];
   const members = new Set(first.members);

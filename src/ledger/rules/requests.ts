@@ -8,7 +8,6 @@ import { check } from '../../records/assert.ts';
 import { identityOf, inputOf, type ItemInput } from '../../records/items/item-input.ts';
 import { Draft, type Choice, type ShardState } from './ledger.ts';
 import type {
-  AttemptResult,
   ItemState,
   Operation,
   OperationOf,
@@ -47,51 +46,13 @@ export type Request =
       /** The default accepts every item. */
       readonly isWanted?: Choice;
     }
-  | {
-      readonly kind: 'complete';
-      readonly item: string;
-      readonly token: number;
-      readonly result: AttemptResult;
-    }
-  | {
-      readonly kind: 'commit';
-      readonly item: string;
-      readonly token: number;
-      readonly record: string;
-      /**
-       * The sealed result without its newline. If it is absent, `result` says how the attempt
-       * ended.
-       */
-      readonly sealed?: string;
-      readonly result?: AttemptResult;
-    }
-  | { readonly kind: 'finish'; readonly item: string; readonly token: number }
-  | {
-      readonly kind: 'fail';
-      readonly item: string;
-      readonly token: number;
-      readonly reason: string;
-      readonly limit: number;
-      readonly said?: string;
-      readonly result?: AttemptResult;
-    }
-  | {
-      readonly kind: 'miss';
-      readonly item: string;
-      readonly token: number;
-      readonly reason: string;
-      readonly setAside?: true;
-    }
-  | OperationOf<'release'>
+  | OperationOf<'complete' | 'commit' | 'finish' | 'miss' | 'release' | 'revoke' | 'withdraw'>
+  /** The item's attempts decide whether the failure is final. */
+  | Omit<OperationOf<'fail'>, 'final'>
   /** Fails a pending or leased item, whichever token it has. */
   | { readonly kind: 'cancel'; readonly item: string; readonly reason: string }
   /** Makes a failed item pending again. */
-  | { readonly kind: 'retry'; readonly item: string }
-  | {
-      readonly kind: 'revoke' | 'withdraw';
-      readonly item: string;
-      readonly token: number;
-    };
+  | { readonly kind: 'retry'; readonly item: string };
 
 export type Outcome =
   | { readonly kind: 'fence' }

@@ -18,10 +18,7 @@ export interface JobOptions {
   /** Null accepts the shards of the existing job, and uses `shardsOfNew` for a new one. */
   readonly shards: number | null;
   readonly shardsOfNew: number;
-  /**
-   * The digest of the options (64 hex). A resumed job may have other options: see
-   * `sameConfiguration`.
-   */
+  /** The digest of the options (64 hex). A resumed job may have other options. */
   readonly configuration: string;
   readonly incarnation: string;
   /**
@@ -33,7 +30,6 @@ export interface JobOptions {
 export interface OpenedJob {
   readonly job: Job;
   readonly created: boolean;
-  readonly sameConfiguration: boolean;
 }
 
 /**
@@ -86,5 +82,5 @@ export const ensureJobRecord = async (
       `${directory.hostPath(path)}: this job has shards = ${job.shards}, this master was started with ${shards}`,
       { details: { path, field: 'shards', expected: job.shards, received: shards } },
     );
-  return { job, created, sameConfiguration: job.configuration === configuration };
+  return { job, created };
 };

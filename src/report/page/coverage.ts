@@ -5,8 +5,8 @@ import type { ReportData } from '../data.ts';
 import type { Totals } from '../figures.ts';
 import { countText } from '../headline.ts';
 import { asTable, el, section } from './dom.ts';
-import { series, wholeNumbers } from './progress.ts';
-import { axisOf, chartPlace, timeSeries, type TimeCharts } from './time-charts.ts';
+import { series, countOptions } from './progress.ts';
+import { chartPlace, type TimeCharts } from './time-charts.ts';
 import { momentText } from '../time.ts';
 
 const ROWS = 10;
@@ -28,10 +28,7 @@ export const coverageSection = (
     const place = at.filter((moment) => moment <= until).length - 1;
     return [momentText(until), countText(edges[place] ?? 0), countText(findings[place] ?? 0)];
   });
-  const columns = ['until', 'edges', 'findings'].map((title, index) => ({
-    title,
-    isNumber: index > 0,
-  }));
+  const columns = ['until', 'edges', 'findings'];
   const summary = `${plural(allEdges, 'edge')} and ${plural(allFindings, 'finding')}`;
   const imports = imported === 0 ? '' : ` Imports from fuzzers: ${countText(imported)}.`;
   const children = `Children: ${countText(kept)} kept, ${countText(discarded)} discarded.`;
@@ -49,15 +46,10 @@ export const coverageSection = (
       label: `Coverage over time: ${summary} in the end.`,
       height: 220,
       data: [at.map((moment) => moment / 1000), edges, findings],
-      options: {
-        series: [
-          timeSeries,
-          { ...series('edges', 'done', countText, allEdges), ...steps },
-          { ...series('findings', 'failed', countText, allFindings), ...steps },
-        ],
-        scales: { y: { range: (_, _min, max) => [0, Math.max(1, max)] } },
-        axes: [axisOf({ size: 64, incrs: wholeNumbers, values: (_, all) => all.map(countText) })],
-      },
+      options: countOptions(
+        { ...series('edges', 'done', countText, allEdges), ...steps },
+        { ...series('findings', 'failed', countText, allFindings), ...steps },
+      ),
     });
   };
   return { element, draw };

@@ -93,8 +93,14 @@ export const longTable = (
 };
 
 /** A collapsed table with the data of a chart, for readers who cannot use the chart. */
-export const asTable = (...parts: Parameters<typeof table>): HTMLElement =>
-  el('details', {}, el('summary', {}, 'As a table'), table(...parts));
+export const asTable = (
+  caption: string,
+  titles: readonly string[],
+  rows: readonly (readonly Child[])[],
+): HTMLElement => {
+  const columns = titles.map((title, index) => ({ title, isNumber: index > 0 }));
+  return el('details', {}, el('summary', {}, 'As a table'), table(caption, columns, rows));
+};
 
 /** A stacked bar; each `part` is a fraction of 1. It is decorative: the numbers are beside it. */
 export const bar = (parts: readonly { readonly part: number; readonly kind: string }[]) => {

@@ -1,16 +1,24 @@
 /** The charts of ended items and of concurrent commands over time. */
+import type uPlot from 'uplot';
 import { plural } from '../../records/text/words.ts';
 import type { ReportData } from '../data.ts';
 import { progressOf, type Span, type Totals } from '../figures.ts';
 import { countText } from '../headline.ts';
 import { asTable, section } from './dom.ts';
-import { axisOf, chartPlace, colourOf, timeSeries, type TimeCharts } from './time-charts.ts';
+import {
+  axisOf,
+  chartPlace,
+  colourOf,
+  timeSeries,
+  type TimeCharts,
+  type TimeChart,
+} from './time-charts.ts';
 import { momentText } from '../time.ts';
 
 const STEPS = 400;
 const ROWS = 10;
 
-export const wholeNumbers = Array.from({ length: 30 }, (_, place) => {
+const wholeNumbers = Array.from({ length: 30 }, (_, place) => {
   const first = [1, 2, 5][place % 3] ?? 1;
   return first * 10 ** Math.floor(place / 3);
 });
@@ -32,6 +40,13 @@ export const series = (
   value: (_: unknown, value: number | null) => text(value ?? last),
 });
 
+/** The options of a chart of counts, whose axis begins at 0. */
+export const countOptions = (...lines: readonly uPlot.Series[]): TimeChart['options'] => ({
+  series: [timeSeries, ...lines],
+  scales: { y: { range: (_, _min, max) => [0, Math.max(1, max)] } },
+  axes: [axisOf({ size: 64, incrs: wholeNumbers, values: (_, all) => all.map(countText) })],
+});
+
 export const progressSection = (
   { from }: ReportData,
   spans: readonly Span[],
@@ -48,10 +63,7 @@ export const progressSection = (
     const mean = part.reduce((sum, count) => sum + count, 0) / part.length;
     return [momentText((at[place] ?? 0) * 1000), countText(done), countText(failed), fixed(mean)];
   });
-  const columns = ['until', 'done', 'failed', 'commands at a time'].map((title, index) => ({
-    title,
-    isNumber: index > 0,
-  }));
+  const columns = ['until', 'done', 'failed', 'commands at a time'];
   const element = section(
     'progress',
     'Progress',
@@ -63,35 +75,21 @@ export const progressSection = (
       rows,
     ),
   );
-  const countAxis = axisOf({
-    size: 64,
-    incrs: wholeNumbers,
-    values: (_, splits) => splits.map((split) => countText(split)),
-  });
   const draw = (charts: TimeCharts): void => {
     charts.add(ended, {
       label: `Items that had ended: ${plural(totals.done, 'item')} done and ${totals.failed} failed in the end.`,
       height: 220,
       data: [at, [...progress.done], [...progress.failed]],
-      options: {
-        series: [
-          timeSeries,
-          series('done', 'done', countText, totals.done),
-          series('failed', 'failed', countText, totals.failed),
-        ],
-        scales: { y: { range: (_, _min, max) => [0, Math.max(1, max)] } },
-        axes: [countAxis],
-      },
+      options: countOptions(
+        series('done', 'done', countText, totals.done),
+        series('failed', 'failed', countText, totals.failed),
+      ),
     });
     charts.add(busy, {
       label: `Commands that ran at a time: ${fixed(totals.atOnce)} in the mean.`,
       height: 130,
       data: [at, [...progress.running]],
-      options: {
-        series: [timeSeries, series('commands at a time', 'busy', fixed, totals.atOnce)],
-        scales: { y: { range: (_, _min, max) => [0, Math.max(1, max)] } },
-        axes: [countAxis],
-      },
+      options: countOptions(series('commands at a time', 'busy', fixed, totals.atOnce)),
     });
   };
   return { element, draw };

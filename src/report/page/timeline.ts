@@ -268,11 +268,7 @@ export const timelineSection = (
     legend(),
     place,
     readout,
-    asTable(
-      'What the workers of each host did',
-      columns.map((title, index) => ({ title, isNumber: index > 0 })),
-      laneRows(hosts, wallMs),
-    ),
+    asTable('What the workers of each host did', columns, laneRows(hosts, wallMs)),
     ...eventList(data),
   );
   const draw = (charts: TimeCharts): void => {

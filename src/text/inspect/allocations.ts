@@ -9,20 +9,14 @@ export const describeSubmission = (submission: Submission): Description => ({
     fact('options', shellWords(submission.options)),
     fact('replacements', `at most ${submission.replacementsMax} of each`),
   ],
-  findings: [],
 });
 
 export const describeAllocationEnd = (end: AllocationEnd): Description => ({
   headline: `exit status ${end.exitCode}${end.code === '' ? '' : `, ${end.code}`}`,
-  facts: [
-    fact('cause', end.text),
-    ...(end.batchJob === '' ? [] : [fact('batch job', end.batchJob)]),
-  ],
-  findings: [],
+  facts: [fact('cause', end.text), end.batchJob !== '' && fact('batch job', end.batchJob)],
 });
 
 export const describeQueue = ({ jobs }: Queue): Description => ({
   headline: plural(jobs.length, 'batch job'),
   facts: jobs.length === 0 ? [] : [fact('states', tally(jobs.map(({ state }) => state)))],
-  findings: [],
 });

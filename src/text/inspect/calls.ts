@@ -26,7 +26,6 @@ import {
   STATUS,
   statusName,
 } from '../../calls/rules/status.ts';
-import type { Opened } from '../../records/envelope.ts';
 import { isBell } from '../../records/generated/bell.ts';
 import type { Frame } from '../../records/record-kinds.ts';
 import { isReplyBody, type ReplyBody } from '../../records/generated/reply-body.ts';
@@ -34,12 +33,14 @@ import { isStepSequence, type StepSequence } from '../../records/generated/step-
 import { unpackBatch } from '../../records/legacy/call-batches.ts';
 import {
   fact,
-  factUnless,
   jsonLine,
   short,
+  describeOpened,
+  moreFact,
   type Fact,
   type InspectContext,
   type Description,
+  type OptionalFact,
 } from './inspection.ts';
 
 const headerOf = (call: Call): StepSequence | null => {
@@ -132,14 +133,13 @@ export const describeCall = (call: Call, context: InspectContext): Description =
     headline: `${call.from} asks ${call.to} ${requestText(call)} (${where})`,
     facts: [
       fact('job', call.epoch),
-      ...factUnless(header === null, 'session', () => placeText(header as StepSequence)),
-      ...factUnless(
-        header === null,
-        'slots in use',
-        () =>
-          `up to ${header?.highest}; resize generation ${header?.acknowledgedGeneration} was seen; ` +
-          `the reply is ${header?.cacheThis === true ? 'to be kept' : 'not needed again'}`,
-      ),
+      header && fact('session', placeText(header)),
+      header &&
+        fact(
+          'slots in use',
+          `up to ${header.highest}; resize generation ${header.acknowledgedGeneration} was seen; ` +
+            `the reply is ${header.cacheThis ? 'to be kept' : 'not needed again'}`,
+        ),
       fact('xid', String(call.xid)),
       programFact(call),
       fact(
@@ -202,20 +202,15 @@ export const describeReply = (reply: Reply, context: InspectContext): Descriptio
     headline: `${reply.from} to ${reply.to}, ${verdictOf(reply)}${where}`,
     facts: [
       fact('job', reply.epoch),
-      ...(header === null
-        ? []
-        : [
-            fact(
-              'session',
-              `${placeText(header)}${header.dead ? '; it answers retries only' : ''}`,
-            ),
-            fact('header', statusName(header.status)),
-            fact(
-              'slots',
-              `up to ${header.highest} may be used, the target is ${header.target}, ` +
-                `resize generation ${header.resizeGeneration}`,
-            ),
-          ]),
+      header &&
+        fact('session', `${placeText(header)}${header.dead ? '; it answers retries only' : ''}`),
+      header && fact('header', statusName(header.status)),
+      header &&
+        fact(
+          'slots',
+          `up to ${header.highest} may be used, the target is ${header.target}, ` +
+            `resize generation ${header.resizeGeneration}`,
+        ),
       fact('xid', String(reply.xid)),
       fact('life', `${reply.life} of the replier`),
       verifierFact(reply, context),
@@ -237,12 +232,6 @@ export const describeReply = (reply: Reply, context: InspectContext): Descriptio
 };
 
 const BELLS_SHOWN = 16;
-
-const describeOpened = <T>(
-  opened: Opened<T>,
-  describe: (record: T, context: InspectContext) => Description,
-  context: InspectContext,
-): Description | string => (opened.ok ? describe(opened.value, context) : opened.reason);
 
 interface Announcement {
   readonly peer: string;
@@ -277,22 +266,20 @@ const announcementFact = (announced: Announcement | null, context: InspectContex
       : describeOpened(openReply(text), describeReply, within);
   if (typeof description === 'string')
     return fact('rings', `${head}, inside but damaged: ${description}`);
-  const faults = description.findings.map((finding) => `; DOES NOT HOLD: ${finding}`).join('');
+  const faults = (description.findings ?? [])
+    .map((finding) => `; DOES NOT HOLD: ${finding}`)
+    .join('');
   return fact('rings', `${head}: ${description.headline}${faults}`);
 };
 
 export const bellFacts = (
   frame: Pick<Frame, 'epoch' | 'rank' | 'calls'>,
   context: InspectContext,
-): Fact[] => {
+): OptionalFact[] => {
   if (!Array.isArray(frame.calls)) return [];
   const announced = (frame.calls as readonly unknown[]).flatMap((each) => announcedBy(each, frame));
   return [
     ...announced.slice(0, BELLS_SHOWN).map((each) => announcementFact(each, context)),
-    ...factUnless(
-      announced.length <= BELLS_SHOWN,
-      'more',
-      () => `${announced.length - BELLS_SHOWN} bells`,
-    ),
+    moreFact(announced.length, BELLS_SHOWN, 'bells'),
   ];
 };

@@ -67,7 +67,14 @@ import {
   describeNotes,
   textOf,
 } from './plain.ts';
-import { fact, type InspectContext, type Description } from './inspection.ts';
+import {
+  fact,
+  describeOpened,
+  type InspectContext,
+  type Description,
+  type Describe,
+  type Fact,
+} from './inspection.ts';
 import { plural, printable } from '../../records/text/words.ts';
 import { readableVersions } from '../../records/legacy/versions.ts';
 import { CALL } from '../../records/generated/call.ts';
@@ -81,7 +88,8 @@ import { parseJson } from '../../records/text/json.ts';
 /** Larger files are not read. The largest record is a journal with many sessions. */
 export const INSPECT_BYTES_MAX = 256 * 1024 * 1024;
 
-export interface Inspection extends Description {
+export interface Inspection extends Required<Description> {
+  readonly facts: readonly Fact[];
   /** 0: valid; 1: there are findings; 69: not a file of flockstep. */
   readonly exitCode: 0 | 1 | 69;
   readonly bytes: number;
@@ -100,7 +108,13 @@ interface Row {
   readonly describe: (bytes: Uint8Array, context: InspectContext) => Description | string;
 }
 
-type Describe<T> = (record: T, context: InspectContext) => Description;
+/** One row for all of these schemas. */
+const rows = (
+  kind: string,
+  schemas: readonly string[],
+  describe: Row['describe'],
+  bytesMax = RECORD_BYTES_MAX,
+): [string, Row][] => schemas.map((schema) => [schema, { kind, bytesMax, describe }]);
 
 /** Rows for every version of a sealed record, which is stored as canonical text and a newline. */
 const sealed = <T extends { digest: string }>(
@@ -108,62 +122,35 @@ const sealed = <T extends { digest: string }>(
   record: RecordKind<T>,
   describe: Describe<T>,
   bytesMax = RECORD_BYTES_MAX,
-): [string, Row][] => {
-  const row: Row = {
+): [string, Row][] =>
+  rows(
     kind,
+    readableVersions(record),
+    (bytes, context) => describeOpened(openRecord(bytes, record), describe, context),
     bytesMax,
-    describe: (bytes, context) => {
-      const opened = openRecord(bytes, record);
-      return opened.ok ? describe(opened.value, context) : opened.reason;
-    },
-  };
-  return readableVersions(record).map((schema) => [schema, row]);
-};
+  );
 
 /** Mail is also carried in registers, where it has no final newline. */
 const mail = <T extends { digest: string }>(
   kind: string,
   record: RecordKind<T>,
   describe: Describe<T>,
-): [string, Row] => [
-  record.schema,
-  {
-    kind,
-    bytesMax: RECORD_BYTES_MAX,
-    describe: (bytes, context) => {
-      const opened = openText(textOf(bytes).replace(/\n$/, ''), record);
-      return opened.ok ? describe(opened.value, context) : opened.reason;
-    },
-  },
-];
-
-/** The schema of a journal segment is that of its first line. */
-const JOURNAL_ROW: Row = {
-  kind: 'journal',
-  bytesMax: INSPECT_BYTES_MAX,
-  describe: describeJournal,
-};
-const OUTBOX_ROW: Row = { kind: 'outbox', bytesMax: INSPECT_BYTES_MAX, describe: describeOutbox };
+): [string, Row][] =>
+  rows(kind, [record.schema], (bytes, context) =>
+    describeOpened(openText(textOf(bytes).replace(/\n$/, ''), record), describe, context),
+  );
 
 const FRAMES: readonly string[] = readableVersions(FRAME);
-const REGISTER_ROW: Row = {
-  kind: 'register',
-  bytesMax: INSPECT_BYTES_MAX,
-  describe: describeRegister,
-};
+const OUTBOX_LINES = ['session', 'posted', 'settled'].map(
+  (line) => `flockstep-call-outbox-${line}-v1`,
+);
 
 const ROWS: ReadonlyMap<string, Row> = new Map<string, Row>([
-  mail('call', CALL, describeCall),
-  mail('reply', REPLY, describeReply),
-  ...FRAMES.map((schema): [string, Row] => [schema, REGISTER_ROW]),
-  ...readableVersions(OVERVIEW).map((schema): [string, Row] => [
-    schema,
-    { kind: 'overview', bytesMax: RECORD_BYTES_MAX, describe: describeOverview },
-  ]),
-  [
-    PROOF.schema,
-    { kind: 'register of a proof', bytesMax: RECORD_BYTES_MAX, describe: describeProof },
-  ],
+  ...mail('call', CALL, describeCall),
+  ...mail('reply', REPLY, describeReply),
+  ...rows('register', FRAMES, describeRegister, INSPECT_BYTES_MAX),
+  ...rows('overview', readableVersions(OVERVIEW), describeOverview),
+  ...rows('register of a proof', [PROOF.schema], describeProof),
   ...sealed('roster record', ROSTER, describeRoster),
   ...sealed('view', VIEW, describeView),
   ...sealed('abort record', ABORT, describeAbort),
@@ -182,25 +169,19 @@ const ROWS: ReadonlyMap<string, Row> = new Map<string, Row>([
   ...sealed('evidence', EVIDENCE, describeEvidence, EVIDENCE_BYTES_MAX),
   ...sealed('result', RESULT, describeResult, RESULT_BYTES_MAX),
   ...sealed('life of a journal', CALL_LIFE, describeLife),
-  [CALL_COMMIT.schema, JOURNAL_ROW],
-  [CALL_SNAPSHOT.schema, JOURNAL_ROW],
-  ['flockstep-call-outbox-session-v1', OUTBOX_ROW],
-  ['flockstep-call-outbox-posted-v1', OUTBOX_ROW],
-  ['flockstep-call-outbox-settled-v1', OUTBOX_ROW],
-  [
-    'flockstep-directory-v1',
-    { kind: 'mark', bytesMax: RECORD_BYTES_MAX, describe: describeMarker },
-  ],
-  ['flockstep-note-v1', { kind: 'notes', bytesMax: INSPECT_BYTES_MAX, describe: describeNotes }],
-  ['flockstep-log-v1', { kind: 'log', bytesMax: INSPECT_BYTES_MAX, describe: describeLog }],
-  [
-    'flockstep-log-index-v1',
-    { kind: 'log index', bytesMax: INSPECT_BYTES_MAX, describe: describeLogIndex },
-  ],
+  // The schema of a journal segment is that of its first line.
+  ...rows(
+    'journal',
+    [CALL_COMMIT.schema, CALL_SNAPSHOT.schema],
+    describeJournal,
+    INSPECT_BYTES_MAX,
+  ),
+  ...rows('outbox', OUTBOX_LINES, describeOutbox, INSPECT_BYTES_MAX),
+  ...rows('mark', ['flockstep-directory-v1'], describeMarker),
+  ...rows('notes', ['flockstep-note-v1'], describeNotes, INSPECT_BYTES_MAX),
+  ...rows('log', ['flockstep-log-v1'], describeLog, INSPECT_BYTES_MAX),
+  ...rows('log index', ['flockstep-log-index-v1'], describeLogIndex, INSPECT_BYTES_MAX),
 ]);
-
-/** For the documentation and the tests. */
-export const INSPECTED_SCHEMAS: readonly string[] = [...ROWS.keys()];
 
 /** Every record is written with `schema` first, so even a torn record reveals its kind. */
 const SCHEMA_FIRST = /^[\s\0]*\{\s*"schema"\s*:\s*"([A-Za-z0-9._-]{1,64})"/;
@@ -247,7 +228,7 @@ const STEM = /^(flockstep-[a-z-]+)-v[0-9]+$/;
 const unknownText = (schema: string): string => {
   const stem = STEM.exec(schema)?.[1];
   if (stem === undefined) return `is of another program: its schema is ${JSON.stringify(schema)}`;
-  const known = INSPECTED_SCHEMAS.find((other) => STEM.exec(other)?.[1] === stem);
+  const known = [...ROWS.keys()].find((other) => STEM.exec(other)?.[1] === stem);
   return known === undefined
     ? `is no record that can be inspected: its schema is ${schema}`
     : `unknown version: its schema is ${schema}, this program reads ${known}`;
@@ -256,13 +237,13 @@ const unknownText = (schema: string): string => {
 const described = (
   bytes: Uint8Array,
   about: { readonly record: string; readonly kind: string },
-  description: Description,
+  { headline, facts = [], findings = [] }: Description,
 ): Inspection => ({
   ...about,
-  headline: printable(description.headline),
-  facts: [...description.facts, fact('size', plural(bytes.length, 'byte'))],
-  findings: description.findings.map(printable),
-  exitCode: description.findings.length === 0 ? 0 : 1,
+  headline: printable(headline),
+  facts: [...facts.flatMap((each) => each || []), fact('size', plural(bytes.length, 'byte'))],
+  findings: findings.map(printable),
+  exitCode: findings.length === 0 ? 0 : 1,
   bytes: bytes.length,
   isOpen: true,
 });

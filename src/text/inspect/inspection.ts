@@ -1,18 +1,22 @@
 /** The description that `inspect` gives of one file, and helpers that all kinds of record share. */
 import { printable } from '../../records/text/words.ts';
+import type { Opened } from '../../records/envelope.ts';
 
 export interface Fact {
   readonly name: string;
   readonly text: string;
 }
 
+export type OptionalFact = Fact | null | false;
+
 /** The description of a record that could be opened. */
 export interface Description {
   /** A one-line summary. */
   readonly headline: string;
-  readonly facts: readonly Fact[];
+  /** Null or false stands for a fact that this record lacks. */
+  readonly facts?: readonly OptionalFact[];
   /** Violations, one line each. */
-  readonly findings: readonly string[];
+  readonly findings?: readonly string[];
 }
 
 /** What is known about the file besides its content. */
@@ -23,10 +27,24 @@ export interface InspectContext {
   readonly clusterKey: Uint8Array | null;
 }
 
+export type Describe<T> = (record: T, context: InspectContext) => Description;
+
+/** The description, or the reason why the record could not be opened. */
+export const describeOpened = <T>(
+  opened: Opened<T>,
+  describe: Describe<T>,
+  context: InspectContext,
+): Description | string => (opened.ok ? describe(opened.value, context) : opened.reason);
+
 export const fact = (name: string, text: string): Fact => ({ name, text: printable(text) });
 
-export const factUnless = (isOmitted: boolean, name: string, text: () => string): Fact[] =>
-  isOmitted ? [] : [fact(name, text())];
+/** The fact that a list of `count` entries was cut after `shown`. */
+export const moreFact = (count: number, shown: number, what: string): OptionalFact =>
+  count > shown && fact('more', `${count - shown} ${what}`);
+
+/** The number in a file name such as `12.json`; undefined for any other name. */
+export const numberInName = ({ name }: InspectContext): number | undefined =>
+  /^[1-9][0-9]{0,15}\.json$/.test(name) ? Number.parseInt(name, 10) : undefined;
 
 /** The first twelve characters of an id, which are enough to distinguish ids on screen. */
 export const short = (identity: string): string =>

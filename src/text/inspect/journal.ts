@@ -15,11 +15,12 @@ import type { CallTable, SessionEntry } from '../../calls/rules/replier/table.ts
 import { U32_MAX } from '../../calls/rules/sequence.ts';
 import {
   fact,
-  factUnless,
   tally,
+  moreFact,
   type Fact,
   type InspectContext,
   type Description,
+  type OptionalFact,
 } from './inspection.ts';
 import { plural } from '../../records/text/words.ts';
 import { parseJson } from '../../records/text/json.ts';
@@ -46,7 +47,7 @@ const sessionFact = ({ record, slots }: SessionEntry): Fact => {
   );
 };
 
-const tableFacts = (table: CallTable): Fact[] => {
+const tableFacts = (table: CallTable): OptionalFact[] => {
   const sessions = [...table.sessions.values()];
   return [
     fact(
@@ -62,15 +63,9 @@ const tableFacts = (table: CallTable): Fact[] => {
         ),
       ),
     ...sessions.slice(0, SESSIONS_SHOWN).map(sessionFact),
-    ...factUnless(
-      sessions.length <= SESSIONS_SHOWN,
-      'more',
-      () => `${sessions.length - SESSIONS_SHOWN} sessions`,
-    ),
-    ...factUnless(table.states.size === 0, 'state of', () => [...table.states.keys()].join(', ')),
-    ...factUnless(table.pending.size === 0, 'to be applied', () =>
-      plural(table.pending.size, 'effect'),
-    ),
+    moreFact(sessions.length, SESSIONS_SHOWN, 'sessions'),
+    table.states.size > 0 && fact('state of', [...table.states.keys()].join(', ')),
+    table.pending.size > 0 && fact('to be applied', plural(table.pending.size, 'effect')),
   ];
 };
 
@@ -87,9 +82,9 @@ const recoveryFindings = (recovery: Recovery): string[] => {
 /** A stand-in reducer. Only the names of states are shown, so effects need not be applied. */
 const keepState = (_procedure: string, state: unknown): unknown => state ?? null;
 
-const linesFacts = (lines: readonly string[], isCut: boolean): Fact[] => [
+const linesFacts = (lines: readonly string[], isCut: boolean): OptionalFact[] => [
   fact('lines', `${isCut ? lines.length - 1 : lines.length}`),
-  ...factUnless(!isCut, 'last line', () => 'not whole: it was not committed'),
+  isCut && fact('last line', 'not whole: it was not committed'),
 ];
 
 export const describeJournal = (bytes: Uint8Array): Description => {
@@ -137,6 +132,5 @@ export const describeOutbox = (bytes: Uint8Array, context: InspectContext): Desc
         fact(`slot ${slot}`, `sequence ${sequence}: ${describeCall(call, context).headline}`),
       ),
     ],
-    findings: [],
   };
 };

@@ -18,7 +18,7 @@ export const describeMarker = (bytes: Uint8Array): Description | string => {
   const text = textOf(bytes);
   const mark = parseJson(text);
   return isDirectory(mark) && text === `${JSON.stringify(mark)}\n`
-    ? { headline: 'marks its directory as one of flockstep', facts: [], findings: [] }
+    ? { headline: 'marks its directory as one of flockstep' }
     : 'its text is not the expected one';
 };
 
@@ -29,7 +29,7 @@ export const describeMarker = (bytes: Uint8Array): Description | string => {
 const parseAppendOnly = <T extends { readonly kind: string }>(
   bytes: Uint8Array,
   is: (value: unknown) => value is T,
-): { readonly whole: readonly T[] } & Pick<Description, 'facts' | 'findings'> => {
+): { readonly whole: readonly T[] } & Required<Pick<Description, 'facts' | 'findings'>> => {
   const lines = textOf(bytes).split('\n');
   const rest = lines.pop() ?? '';
   const records = lines.map(parseJson);
@@ -39,7 +39,7 @@ const parseAppendOnly = <T extends { readonly kind: string }>(
     whole,
     facts: [
       fact('records', whole.length === 0 ? 'none' : tally(whole.map(({ kind }) => kind))),
-      ...(rest === '' ? [] : [fact('last line', 'not whole: it is being written, or was cut')]),
+      rest !== '' && fact('last line', 'not whole: it is being written, or was cut'),
     ],
     findings: damaged === 0 ? [] : [`${plural(damaged, 'line')} cannot be read`],
   };
@@ -59,7 +59,6 @@ export const describeLogIndex = (bytes: Uint8Array): Description => {
   const damaged = lines.length - parts.length;
   return {
     headline: `index of a log: ${plural(items.size, 'item')}`,
-    facts: [],
     findings: damaged === 0 ? [] : [`${plural(damaged, 'line')} cannot be read`],
   };
 };
@@ -69,7 +68,7 @@ export const describeNotes = (bytes: Uint8Array): Description => {
   const last = whole.at(-1);
   return {
     headline: `notes of a master: ${plural(whole.length, 'note')}`,
-    facts: [...facts, ...(last === undefined ? [] : [fact('last', last.text)])],
+    facts: [...facts, last !== undefined && fact('last', last.text)],
     findings,
   };
 };
@@ -85,12 +84,12 @@ export const describeSchemaless = (
   const identity = CLUSTER_LOCK.exec(text)?.[1];
   if (identity !== undefined) {
     const headline = `of the job whose lock has the identity ${short(identity)}`;
-    return { kind: 'cluster lock', description: { headline, facts: [], findings: [] } };
+    return { kind: 'cluster lock', description: { headline } };
   }
   if (bytes.length === 0 && /^(cluster\.[0-9]+\.free-|[0-9]+\.)[0-9]+\.lock$/.test(context.name)) {
     const headline = 'empty, as it must be: only its lock counts';
     const kind = context.name.startsWith('cluster') ? 'free lock of a proof' : 'lock of a shard';
-    return { kind, description: { headline, facts: [], findings: [] } };
+    return { kind, description: { headline } };
   }
   const digest = /^([0-9a-f]{64})\.json$/.exec(context.name)?.[1];
   const value = digest === undefined ? undefined : parseJson(textOf(bytes));
@@ -104,7 +103,6 @@ export const describeSchemaless = (
     kind: 'payloads of an exchange',
     description: {
       headline: `${plural(names.length, 'payload')} in rank order: ${tally(names)}`,
-      facts: [],
       findings:
         contentDigest(bytes) === digest ? [] : ['its name is not the digest of its content'],
     },

@@ -34,25 +34,22 @@ import { viewFault } from '../../members/rules/view.ts';
 import { bellFacts } from './calls.ts';
 import {
   fact,
-  factUnless,
   short,
   tally,
-  type Fact,
+  moreFact,
+  numberInName,
   type InspectContext,
   type Description,
+  type OptionalFact,
 } from './inspection.ts';
-import { duration, plural, printable } from '../../records/text/words.ts';
+import { duration, plural } from '../../records/text/words.ts';
 import { withKind } from '../../records/lock-kinds.ts';
 
 const description = (
   headline: string,
-  facts: readonly Fact[],
+  facts: readonly OptionalFact[],
   findings: readonly string[] = [],
-): Description => ({
-  headline: printable(headline),
-  facts,
-  findings: findings.map(printable),
-});
+): Description => ({ headline, facts, findings });
 
 const rankText = (rank: number | null): string => (rank === null ? 'no rank yet' : `rank ${rank}`);
 
@@ -65,17 +62,12 @@ export const describeRoster = (roster: Roster): Description =>
       fact('job', roster.epoch === '' ? 'whatever the directory holds' : roster.epoch),
       fact('options', `digest ${short(roster.configuration)}`),
       fact('register', `lines of ${roster.capacity} bytes`),
-      ...factUnless(
-        roster.clusterKey === '',
-        'cluster key',
-        () => `fingerprint ${short(roster.clusterKey)}`,
-      ),
+      roster.clusterKey !== '' && fact('cluster key', `fingerprint ${short(roster.clusterKey)}`),
     ],
   );
 
 export const describeView = (view: View, context: InspectContext): Description => {
-  const number = /^([1-9][0-9]{0,15})\.json$/.exec(context.name)?.[1];
-  const fault = viewFault(view, number === undefined ? view.view : Number(number));
+  const fault = viewFault(view, numberInName(context) ?? view.view);
   return description(
     `number ${view.view} of run ${view.run}: ${plural(view.members.length, 'master')}`,
     [
@@ -100,11 +92,7 @@ export const describeAbort = (abort: Abort): Description =>
     fact('cause', abort.text),
     fact('job', abort.epoch),
     fact('master', abort.incarnation),
-    ...factUnless(
-      abort.failedGeneration === '0',
-      'proof',
-      () => `renewal ${abort.failedGeneration} failed`,
-    ),
+    abort.failedGeneration !== '0' && fact('proof', `renewal ${abort.failedGeneration} failed`),
     fact('more', `flockstep explain ${abort.code}`),
   ]);
 
@@ -130,7 +118,7 @@ export const describeCoverage = ({
     ),
     ...inputs.slice(0, ITEMS_SHOWN).map(({ source, content, name, rank, finding }) => {
       const verdict = finding?.kind ?? (rank === undefined ? 'measured' : `rank ${rank}`);
-      return fact(source, `${short(content)} ${printable(name)}: ${verdict}`);
+      return fact(source, `${short(content)} ${name}: ${verdict}`);
     }),
   ]);
 
@@ -141,11 +129,9 @@ export const describeSources = ({ number, roots, tables }: Sources): Description
       ...roots
         .slice(0, ITEMS_SHOWN)
         .map(({ origin, path, selection }) =>
-          fact('root', printable(`${path}, as ${origin}/, last named in selection ${selection}`)),
+          fact('root', `${path}, as ${origin}/, last named in selection ${selection}`),
         ),
-      ...tables
-        .slice(0, ITEMS_SHOWN)
-        .map((columns) => fact('columns', printable(columns.join(', ')))),
+      ...tables.slice(0, ITEMS_SHOWN).map((columns) => fact('columns', columns.join(', '))),
     ],
   );
 
@@ -198,7 +184,7 @@ export const describeTransaction = (
   context: InspectContext,
 ): Description => {
   const { shard, number, operations } = transaction;
-  const named = /^([1-9][0-9]{0,15})\.json$/.exec(context.name)?.[1];
+  const named = numberInName(context) ?? number;
   return description(
     `number ${number} of shard ${shard}: ${tally(operations.map(({ kind }) => kind))}`,
     [
@@ -220,13 +206,9 @@ export const describeTransaction = (
                 : `goes on in ${operation.segment}`,
           ),
         ),
-      ...factUnless(
-        operations.length <= ITEMS_SHOWN,
-        'more',
-        () => `${operations.length - ITEMS_SHOWN} operations`,
-      ),
+      moreFact(operations.length, ITEMS_SHOWN, 'operations'),
     ],
-    named === undefined || Number(named) === number ? [] : [`is named transaction ${named}`],
+    named === number ? [] : [`is named transaction ${named}`],
   );
 };
 
@@ -239,7 +221,7 @@ export const describeEvidence = (evidence: Evidence): Description => {
   return description(
     `generation ${evidence.generation} of view ${evidence.view}: ${verdict}`,
     [
-      ...factUnless(evidence.error === '', 'error', () => evidence.error),
+      evidence.error !== '' && fact('error', evidence.error),
       fact('job', evidence.epoch),
       fact(
         'counted',
@@ -279,11 +261,7 @@ export const describeResult = (result: Result, context: InspectContext): Descrip
         .map(({ name, bytes, link }) =>
           fact('file', `${name}, ${link === true ? 'a symbolic link' : plural(bytes, 'byte')}`),
         ),
-      ...factUnless(
-        result.files.length <= ITEMS_SHOWN,
-        'more',
-        () => `${result.files.length - ITEMS_SHOWN} files`,
-      ),
+      moreFact(result.files.length, ITEMS_SHOWN, 'files'),
     ],
     /^[0-9a-f]{64}\.json$/.test(context.name) && context.name !== `${result.item}.json`
       ? ['is named as the result of another item']
@@ -295,46 +273,33 @@ const lineText = (line: LineReading): string => {
   return line.kind === 'blank' ? 'not written yet' : `damaged: ${line.reason}`;
 };
 
-const frameFacts = (frame: Frame, context: InspectContext): Fact[] => [
-  fact('incarnation', frame.incarnation),
-  fact('job', frame.epoch === '' ? 'not known yet' : `${frame.epoch}, view ${frame.view}`),
-  fact('heartbeat', String(frame.heartbeat)),
-  fact('carrier', `uses ${frame.carrier.uses}, sees ${frame.carrier.sees}`),
-  ...factUnless(
-    frame.contribution === null,
-    'its word',
-    () =>
-      `phase ${frame.contribution?.phase} of exchange ${short(frame.contribution?.token ?? '')}`,
-  ),
-  ...factUnless(
-    frame.decision === null,
-    'decision',
-    () =>
-      `phase ${frame.decision?.phase}: ${frame.decision?.ok === true ? 'agreed' : `failed, ${frame.decision?.error}`}`,
-  ),
-  ...factUnless(
-    frame.work === null,
-    'work',
-    () =>
-      `${frame.work?.idle === true ? 'idle' : `${frame.work?.active} under way`}, ` +
-      `${frame.work?.attempts} attempts, ${frame.work?.published} published, ${frame.work?.failed} failed`,
-  ),
-  ...factUnless(frame.probe === null, 'end', () => `root says ${frame.probe?.verdict}`),
-  ...factUnless(
-    frame.vote === null,
-    'vote',
-    () =>
-      `${frame.vote?.idle === true ? 'idle' : 'busy'}${frame.vote?.committed === true ? ', committed' : ''}`,
-  ),
-  ...factUnless(frame.renewal === null, 'renewal', () => 'a proof is asked for'),
-  ...factUnless(frame.stop === null, 'stop', () => `asked to ${frame.stop?.kind}`),
-  ...factUnless(
-    frame.failure === null,
-    'failure',
-    () => `${frame.failure?.code}: ${frame.failure?.text}`,
-  ),
-  ...bellFacts(frame, context),
-];
+const frameFacts = (frame: Frame, context: InspectContext): OptionalFact[] => {
+  const { contribution: word, decision, work, probe, vote, renewal, stop, failure } = frame;
+  return [
+    fact('incarnation', frame.incarnation),
+    fact('job', frame.epoch === '' ? 'not known yet' : `${frame.epoch}, view ${frame.view}`),
+    fact('heartbeat', String(frame.heartbeat)),
+    fact('carrier', `uses ${frame.carrier.uses}, sees ${frame.carrier.sees}`),
+    word && fact('its word', `phase ${word.phase} of exchange ${short(word.token)}`),
+    decision &&
+      fact(
+        'decision',
+        `phase ${decision.phase}: ${decision.ok ? 'agreed' : `failed, ${decision.error}`}`,
+      ),
+    work &&
+      fact(
+        'work',
+        `${work.idle ? 'idle' : `${work.active} under way`}, ` +
+          `${work.attempts} attempts, ${work.published} published, ${work.failed} failed`,
+      ),
+    probe && fact('end', `root says ${probe.verdict}`),
+    vote && fact('vote', `${vote.idle ? 'idle' : 'busy'}${vote.committed ? ', committed' : ''}`),
+    renewal && fact('renewal', 'a proof is asked for'),
+    stop && fact('stop', `asked to ${stop.kind}`),
+    failure && fact('failure', `${failure.code}: ${failure.text}`),
+    ...bellFacts(frame, context),
+  ];
+};
 
 /** Describes a frame that is stored in a file of its own. */
 const describeFrame = (frame: Frame, context: InspectContext): Description => {
@@ -387,17 +352,13 @@ export const describeOverview = (bytes: Uint8Array): Description | string => {
   if (latest?.ok !== true) return `neither line is whole: ${latest?.reason ?? 'not written yet'}`;
   const { view, sequence, totals, recent, members } = latest.value;
   const { items, done, committing, failed, leased } = totals;
-  return description(
-    `view ${view} as its root sees it, sequence ${sequence}`,
-    [
-      fact('items', `${done + committing} done, ${failed} failed, ${leased} taken of ${items}`),
-      fact('rate', `${recent.ended} in the last ${Math.round(recent.ms / 1000)} s`),
-      ...members.map(({ lifecycle, silentMs, held }, rank) =>
-        fact(`master ${rank}`, `${lifecycle}, has ${held}, silent for ${silentMs} ms`),
-      ),
-    ],
-    [],
-  );
+  return description(`view ${view} as its root sees it, sequence ${sequence}`, [
+    fact('items', `${done + committing} done, ${failed} failed, ${leased} taken of ${items}`),
+    fact('rate', `${recent.ended} in the last ${Math.round(recent.ms / 1000)} s`),
+    ...members.map(({ lifecycle, silentMs, held }, rank) =>
+      fact(`master ${rank}`, `${lifecycle}, has ${held}, silent for ${silentMs} ms`),
+    ),
+  ]);
 };
 
 /** Describes the register of a process that proves the lock. */
@@ -410,14 +371,13 @@ export const describeProof = (bytes: Uint8Array, context: InspectContext): Descr
     `the process that proves the lock for ${rankText(rank)} in view ${view}, sequence ${sequence}`,
     [
       fact('exchange', token === '' ? 'none yet' : short(token)),
-      ...factUnless(word === undefined, 'its word', () => `up to phase ${word?.phase}`),
-      ...factUnless(
-        verdict === null,
-        'verdict',
-        () =>
-          `${verdict?.outcome} at ${verdict?.phase} of exchange ${short(verdict?.token ?? '')}` +
-          (verdict?.error === '' ? '' : `: ${verdict?.error}`),
-      ),
+      word !== undefined && fact('its word', `up to phase ${word.phase}`),
+      verdict &&
+        fact(
+          'verdict',
+          `${verdict.outcome} at ${verdict.phase} of exchange ${short(verdict.token)}` +
+            (verdict.error === '' ? '' : `: ${verdict.error}`),
+        ),
     ],
     /^[0-9a-f]{32}\.proof$/.test(context.name) && context.name !== `${name}.proof`
       ? ['is named as the register of another process']
