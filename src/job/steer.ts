@@ -16,7 +16,7 @@ import { isMissingHere } from '../fs/mount/identity.ts';
 import { callRoot } from '../calls/outside.ts';
 import { keyFingerprint } from '../calls/rules/authentication.ts';
 import type { CallResult } from '../calls/service.ts';
-import { BUSY } from '../master/steering.ts';
+import { BUSY, NOT_ADDED } from '../master/steering.ts';
 import { NO_REGISTER } from './liveness.ts';
 import { findJob, type JobReader } from './open.ts';
 
@@ -161,6 +161,8 @@ export const steer = async <T>(
         'E_IN_USE',
         'the masters are of an earlier release, which lacks this command',
       );
+    if (answer.kind === 'replied' && answer.text.startsWith(NOT_ADDED))
+      throw new FlockstepError('E_USAGE', answer.text, { details: { isRefused: true } });
     if (answer.kind === 'replied' && answer.text !== BUSY)
       throw new FlockstepError('E_UNANSWERED', `the masters refused the request: ${answer.text}`);
     mayHaveActed ||= answer.kind === 'unknown';

@@ -6,7 +6,7 @@
  * The procedures have class `outside`, because their replies say what the ledger did. If root dies
  * between the change and the reply's commit, the caller learns that the outcome is unknown.
  */
-import { messageOf } from '../records/errors.ts';
+import { messageOf, boundedText } from '../records/errors.ts';
 import { isControlAdd, whyControlAdd, type ControlAdd } from '../records/generated/control-add.ts';
 import { isControlAdded, whyControlAdded } from '../records/generated/control-added.ts';
 import {
@@ -36,9 +36,13 @@ import type { AttemptOutcome } from '../work/attempt-outcome.ts';
 import type { MasterLifecycle } from './lifecycle.ts';
 import type { Membership } from './membership.ts';
 import { isPaused, storePause } from './pause.ts';
+import { whyUnreadable } from '../records/items/needs.ts';
 
 /** The refusal of a request that may succeed a moment later. */
 export const BUSY = 'the masters are opening or ending the job';
+
+/** Begins the refusal of items that could never run. */
+export const NOT_ADDED = 'nothing was added: ';
 
 /** How long root's answer to a pause waits for the other masters to follow. */
 const FOLLOW_MS_MAX = 15_000;
@@ -193,7 +197,7 @@ export class Steering {
   }
 
   private async add({ addition, retryFailed }: ControlAdd): Promise<ProcedureOutcome> {
-    const { ports, view } = this.membership;
+    const { ports, view, options } = this.membership;
     const { epoch } = view;
     let items: NewItem[];
     try {
@@ -201,6 +205,8 @@ export class Steering {
     } catch (error) {
       return { ok: false, text: messageOf(error) };
     }
+    const why = whyUnreadable(options.needs, items);
+    if (why !== null) return { ok: false, text: boundedText(`${NOT_ADDED}${why}`) };
     return this.perform(async (ledger) => {
       await acceptAddition(
         ports.directory,

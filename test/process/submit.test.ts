@@ -247,6 +247,18 @@ test('a queued job takes a pause and added items before its first master, and st
   assert.deepEqual(lines('ran').toSorted(), ['a', 'b', 'c']);
 });
 
+test('a queued job refuses an added row whose need cannot be read', (context) => {
+  const { run } = setUp(context);
+  run(
+    `printf 'name,limit\\na,1h\\n' >rows; flockstep submit --table rows --timeout {limit} -- echo '--cpus-per-item={name}'`,
+  );
+  const add = (row: string): string =>
+    run(`printf 'name,limit\\n${row}\\n' >more; flockstep add --table more 2>&1; echo "exit $?"`)
+      .stdout;
+  assert.match(add('b,soon'), /\{limit\}: "soon" .*\[E_USAGE\]\nexit 2/);
+  assert.match(add('b,2h'), /1 item added[^]*exit 0/);
+});
+
 test('an item that fits no host keeps no idle node, and has none recalled', (context) => {
   const { run, lines } = setUp(context);
   const script = 'echo >>ran; for i in $(seq 300); do [ -e left ] && exit; sleep 0.2; done; false';

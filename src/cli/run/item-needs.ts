@@ -57,6 +57,15 @@ const needsReader =
     return needs;
   };
 
+/** The needs that the flags in the batch script of `submit` name. It has each on a line of its own. */
+export const needsInScript = (script: string): ItemNeeds => {
+  const columns = [...script.matchAll(/^ {2}'--([a-z-]+)=\{([^']+)\}' \\$/gm)].flatMap(
+    ([, flag = '', column = '']) =>
+      Object.hasOwn(NEEDS, flag) ? [{ flag: flag as NeedFlag, column }] : [],
+  );
+  return { of: needsReader(columns) };
+};
+
 /**
  * Null if no flag names a column. Throws E_USAGE if one does and the items are files. The masters
  * of a host divide it evenly, including the `siblings` that one `run` has started.

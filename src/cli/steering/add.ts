@@ -1,6 +1,6 @@
 /** `add`: stores the list of the new items in the job, and has it accepted into the selection. */
 import { hostname } from 'node:os';
-import { FlockstepError, isFlockstepError } from '../../records/errors.ts';
+import { FlockstepError, isFlockstepError, refuseUsage } from '../../records/errors.ts';
 import type { ControlAdded } from '../../records/generated/control-added.ts';
 import { layout } from '../../records/layout.ts';
 import { plural } from '../../records/text/words.ts';
@@ -13,8 +13,18 @@ import { readState } from '../../job/state.ts';
 import type { Steered } from '../../job/steer.ts';
 import type { Parsed } from '../flags/parse.ts';
 import { findInputs, hostOf, type AddedInputs, type Target } from './added-inputs.ts';
-import { hasBegun, NOT_BEGUN, openSubmission, queuedJob, type QueuedJob } from './queued.ts';
+import {
+  hasBegun,
+  NOT_BEGUN,
+  openSubmission,
+  queuedJob,
+  scriptOf,
+  type QueuedJob,
+} from './queued.ts';
 import { NO_MASTER, openForSteering, openForWriting, printOutcome, request } from './request.ts';
+import { whyUnreadable } from '../../records/items/needs.ts';
+import { NOT_ADDED } from '../../master/steering.ts';
+import { needsInScript } from '../run/item-needs.ts';
 
 const noEffect = (why: string): FlockstepError =>
   new FlockstepError('E_UNANSWERED', `${why}, so the request had no effect`);
@@ -23,6 +33,16 @@ const noEffect = (why: string): FlockstepError =>
 const checkPositions = (command: string, isListed: boolean): void => {
   if (!isListed && command.includes('{#}'))
     throw noEffect('the command uses {#}, and the job has not numbered all its own inputs yet');
+};
+
+/** A job does not store the flags that name columns. Only a live root and a batch script have them. */
+const checkSubmittedNeeds = async (
+  directory: RealDirectory,
+  items: AddedInputs['items'],
+): Promise<void> => {
+  const submission = await openSubmission(directory);
+  const why = submission && whyUnreadable(needsInScript(scriptOf(submission)), items);
+  if (why !== null) refuseUsage(`${NOT_ADDED}${why}`);
 };
 
 const targetInQueue = (directory: RealDirectory, { epoch, script }: QueuedJob): Target => {
@@ -82,6 +102,7 @@ export const add = async (parsed: Parsed): Promise<number> => {
   const { epoch } = target;
   const inputs = await findInputs(target, host);
   const { items, refused } = inputs;
+  await checkSubmittedNeeds(directory, items);
   const addition = await storeAddition(target.ports, epoch, items);
   const print = (
     { isLive: live, result }: Steered<ControlAdded>,
@@ -101,7 +122,8 @@ export const add = async (parsed: Parsed): Promise<number> => {
   if (job.view.epoch !== epoch) throw noEffect('another job has begun in this directory');
   const steered = await requestAddition(parsed, job, { ...inputs, addition }).catch(
     async (error: unknown) => {
-      if (!isFlockstepError(error) || error.code !== 'E_UNANSWERED') throw error;
+      if (!isFlockstepError(error)) throw error;
+      if (error.code !== 'E_UNANSWERED' && error.details['isRefused'] !== true) throw error;
       // Root may have found the list that was accepted in the queue.
       if (queued !== null)
         throw new FlockstepError(

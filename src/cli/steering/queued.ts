@@ -24,6 +24,9 @@ export const openSubmission = async (
   return submission?.isClosed === false ? submission : null;
 };
 
+export const scriptOf = (submission: StoredSubmission): string =>
+  readFileSync(submission.directory.hostPath(submission.path('script')), 'utf8');
+
 export const hasBegun = async (directory: RealDirectory): Promise<boolean> =>
   (await findJob(directory))?.hasLedger() === true;
 
@@ -32,7 +35,7 @@ export const queuedJob = async (directory: RealDirectory): Promise<QueuedJob | n
   const job = await findJob(directory);
   const submission = job?.hasLedger() === true ? null : await openSubmission(directory);
   if (submission === null) return null;
-  const script = readFileSync(directory.hostPath(submission.path('script')), 'utf8');
+  const script = scriptOf(submission);
   if (/--(epoch|cluster-key)=/.test(script)) return null;
   return { epoch: job?.view.epoch ?? submission.firstEpoch, script };
 };

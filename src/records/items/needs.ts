@@ -29,6 +29,18 @@ export interface ItemNeeds {
   readonly timeoutColumn?: string;
 }
 
+/** Why the needs of one of these items cannot be read; null if all can. */
+export const whyUnreadable = (
+  needs: ItemNeeds | undefined,
+  items: readonly { readonly name: string | null; readonly parameters?: Parameters }[],
+): string | null => {
+  for (const { name, parameters = [] } of items) {
+    const found = needs?.of(parameters) ?? NO_RESOURCES;
+    if ('refusal' in found) return `${found.refusal}, in item ${JSON.stringify(name)}`;
+  }
+  return null;
+};
+
 export const fitsInto = (needs: Resources, room: Resources): boolean =>
   RESOURCES.every((resource) => needs[resource] <= room[resource]);
 
