@@ -19,13 +19,13 @@ import type { Calls } from '../calls/service.ts';
 import {
   GroupOperation,
   Condition,
-  senderRank,
   GROUP_BYTES_MAX,
   boundedBytes,
   groupFailure,
   type GroupOptions,
   type GroupView,
 } from './group.ts';
+import { rankOfEndpoint } from '../calls/mail.ts';
 
 export const EXCHANGE = 'flockstep.exchange';
 /** Root holds a call for at most this long, then replies `waiting`, and the member calls again. */
@@ -147,7 +147,7 @@ export class Exchanges {
     signal: AbortSignal,
   ): Promise<ExchangeReply> {
     const { group } = this;
-    const rank = senderRank(from);
+    const rank = rankOfEndpoint(from);
     if (group === null || args.view > group.view) return { state: 'early' };
     if (args.view < group.view || !(rank < group.size)) return { state: 'gone' };
     if (args.type === 'read') {

@@ -122,10 +122,6 @@ const textOf = (result: CallResult): string =>
       ? `${result.status} ${result.text}`
       : '';
 
-/** The rank in a caller's name, or NaN if the caller is not a master. */
-export const senderRank = (from: string): number =>
-  Number(/^rank-([0-9]+)$/.exec(from)?.[1] ?? Number.NaN);
-
 /** A condition variable with a timeout, on which a procedure holds a call. */
 export class Condition {
   private readonly waiters = new Set<() => void>();

@@ -18,13 +18,13 @@ import type { Calls } from '../calls/service.ts';
 import {
   Condition,
   GroupOperation,
-  senderRank,
   boundedBytes,
   groupFailure,
   type GroupOptions,
   type GroupView,
 } from './group.ts';
 import { SerialQueue } from '../ports/queues.ts';
+import { rankOfEndpoint } from '../calls/mail.ts';
 
 export const MESSAGE = 'flockstep.message';
 export const INBOX_MESSAGES_MAX = 1024;
@@ -184,7 +184,7 @@ export class Inbox {
     from: string,
     signal: AbortSignal,
   ): Promise<'accepted' | 'full' | 'early' | 'gone'> {
-    const rank = senderRank(from);
+    const rank = rankOfEndpoint(from);
     const bytes = boundedBytes('a message', message.data);
     const state = this.stateOf(message.view, rank);
     if (state !== 'now') return state;

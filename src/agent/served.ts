@@ -6,7 +6,7 @@
  * At most REQUESTS_MAX requests are open; further ones fail with a text that says so.
  */
 import { FlockstepError } from '../records/errors.ts';
-import { CONTROL_STEPS } from '../calls/rules/replier/replier.ts';
+import { CONTROL_STEPS } from '../calls/rules/replier/control-steps.ts';
 import { OWN_PREFIX } from '../calls/procedures.ts';
 import type { CallContext, Procedure, ProcedureOutcome } from '../calls/rules/procedure.ts';
 import type { AgentMessage, AgentRequest } from './messages.ts';

@@ -13,7 +13,7 @@
 import { layout } from '../records/layout.ts';
 import { parseMailName } from './rules/envelope.ts';
 import type { SharedDirectory, SharedPath } from '../ports/directory.ts';
-import type { Announcement, MailKind, MailReading, PostedAnswer } from '../ports/mail.ts';
+import type { Announcement, MailKind, MailReading, PostedAnswer, Posting } from '../ports/mail.ts';
 import { SerialQueue } from '../ports/queues.ts';
 
 /** Limit on the files set aside per mailbox. Further ones are removed. */
@@ -29,7 +29,7 @@ const parentOf = (path: SharedPath): SharedPath => path.slice(0, path.lastIndexO
 
 const leafOf = (path: SharedPath): string => path.slice(path.lastIndexOf('/') + 1);
 
-const isEndpoint = (text: string): boolean => /^[a-z0-9][a-z0-9-]{0,31}$/.test(text);
+export const isEndpoint = (text: string): boolean => /^[a-z0-9][a-z0-9-]{0,31}$/.test(text);
 
 /**
  * The file name of a piece of mail, without the extension. Refusals share one name per slot, so
@@ -42,6 +42,8 @@ export const stemOf = (kind: MailKind, name: string): string => {
   if (parsed === null) return name;
   return parsed.kind === 'slot' ? `${parsed.session}.${parsed.slot}` : `${parsed.tag}.o`;
 };
+
+export const fileOf = (kind: MailKind, name: string): string => `${stemOf(kind, name)}${EXTENSION}`;
 
 const isRefusalStem = (stem: string): boolean => /^[0-9a-f]{32}\.(o|0|[1-9][0-9]{0,9})$/.test(stem);
 
@@ -89,18 +91,10 @@ export class MailFolders {
   /**
    * Writes a file. Returns 'conflict' and changes nothing if the name exists with other content.
    */
-  async write(
-    to: string,
-    kind: MailKind,
-    name: string,
-    text: string,
-  ): Promise<'posted' | 'conflict'> {
+  async write(to: string, kind: MailKind, name: string, text: string): Promise<Posting> {
     const folder = this.folder(this.endpoint, to, kind);
-    const path = `${folder}/${stemOf(kind, name)}${EXTENSION}`;
-    if (!this.made.has(folder)) {
-      await this.directory.makeDirectory(folder);
-      this.made.add(folder);
-    }
+    const path = `${folder}/${fileOf(kind, name)}`;
+    await this.make(folder);
     const bytes = Buffer.from(text, 'utf8');
     const create = (): Promise<{ outcome: 'created' | 'exists' }> =>
       this.directory.createOnce(path, bytes, { durable: false });
@@ -115,12 +109,12 @@ export class MailFolders {
   /** Removes a file that this endpoint wrote. */
   async remove(to: string, kind: MailKind, name: string): Promise<void> {
     const folder = this.folder(this.endpoint, to, kind);
-    await this.directory.remove(`${folder}/${stemOf(kind, name)}${EXTENSION}`);
+    await this.directory.remove(`${folder}/${fileOf(kind, name)}`);
   }
 
   read({ from, kind, name }: Announcement, maxBytes: number): MailReading {
     const folder = this.folder(from, this.endpoint, kind);
-    const path = `${folder}/${stemOf(kind, name)}${EXTENSION}`;
+    const path = `${folder}/${fileOf(kind, name)}`;
     let reading = this.directory.examine(path, maxBytes);
     if (reading.kind === 'absent') {
       // The file was announced, so the client may have cached its absence. Fresh listings clear
@@ -208,10 +202,7 @@ export class MailFolders {
   async setAside({ from, kind }: Pick<Announcement, 'from' | 'kind'>, file: string): Promise<void> {
     const folder = this.folder(from, this.endpoint, kind);
     const noise = `${parentOf(folder)}/noise`;
-    if (!this.made.has(noise)) {
-      await this.directory.makeDirectory(noise);
-      this.made.add(noise);
-    }
+    await this.make(noise);
     const kept = new Set(this.directory.listFresh(noise) ?? []);
     const leaf = `${kind}.${file}`.slice(0, NOISE_NAME_CHARACTERS);
     for (let count = 0; count < NOISE_MAX && kept.size < NOISE_MAX; count++) {
@@ -221,8 +212,9 @@ export class MailFolders {
     await this.directory.remove(`${folder}/${file}`);
   }
 
-  fileOf({ kind, name }: Announcement): string {
-    return `${stemOf(kind, name)}${EXTENSION}`;
+  private async make(folder: SharedPath): Promise<void> {
+    if (!this.made.has(folder)) await this.directory.makeDirectory(folder);
+    this.made.add(folder);
   }
 
   private names(path: SharedPath): readonly string[] {

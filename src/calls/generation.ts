@@ -5,28 +5,55 @@
  * Its first snapshot is durable before it is used. This settles the writes of an earlier life whose
  * durability was uncertain: each is now either durable or gone. Once a generation has ended,
  * nothing that it committed may be published.
+ *
+ * All changes from one turn of the event loop go into one line of the journal, in order. Snapshots
+ * keep the journal bounded.
  */
 import { FlockstepError } from '../records/errors.ts';
-import { JOURNAL_START } from './rules/replier/journal.ts';
+import type { JournalPort } from '../ports/journal.ts';
+import {
+  commitLine,
+  compactionBound,
+  JOURNAL_START,
+  snapshotLine,
+  type JournalPosition,
+} from './rules/replier/journal.ts';
 import { recover } from './rules/replier/recovery.ts';
-import { restarted, type ReplierRules, type ReplierState } from './rules/replier/replier.ts';
+import { restarted } from './rules/replier/restart.ts';
+import type { ReplierRules, ReplierState } from './rules/replier/state.ts';
 import { emptyTable, type CallTable, type Change } from './rules/replier/table.ts';
-import type { JournalPosition } from './rules/replier/journal.ts';
-import { Commits } from './commits.ts';
-import type { ReplierContext, ReplierPoint } from './replier-options.ts';
+import type { ReplierContext } from './replier-options.ts';
 
-const DONE = Promise.resolve();
+/** Called after a failed write of the journal. It must end the generation, if that is in use. */
+type OnFailure = (error: unknown) => void;
 
 export class Generation {
   readonly state: ReplierState;
-  private readonly commits: Commits;
-  private last = { done: DONE, settled: DONE };
+  /** Counts of the lines and snapshots written so far. */
+  lines = 0;
+  snapshots = 0;
+  private readonly journal: JournalPort | null;
+  private readonly failed: OnFailure;
+  private position: JournalPosition;
+  /** Resolves when the latest write is durable or its failure was reported. */
+  private written = Promise.resolve();
+  /** The changes collected in this turn. `end` appends them to the journal. */
+  private turn: { readonly changes: Change[]; readonly end: () => void } | null = null;
+  private snapshotBytes = 0;
+  private isCompacting = false;
   private readonly ending = new AbortController();
   private readonly stopping = new AbortController();
 
-  constructor(state: ReplierState, commits: Commits) {
+  constructor(
+    state: ReplierState,
+    journal: JournalPort | null,
+    position: JournalPosition,
+    failed: OnFailure,
+  ) {
     this.state = state;
-    this.commits = commits;
+    this.journal = journal;
+    this.position = position;
+    this.failed = failed;
   }
 
   /** Aborted when the generation ends. Work that is still running for it is discarded. */
@@ -43,32 +70,55 @@ export class Generation {
     return this.ending.signal.aborted;
   }
 
-  get lines(): number {
-    return this.commits.lines;
-  }
-
-  get snapshots(): number {
-    return this.commits.snapshots;
-  }
-
   /**
    * Resolves when these and all earlier changes are durable, or when the journal has failed: check
    * `hasEnded`. All commits of one turn get the same promise.
    */
   commit(changes: readonly Change[]): Promise<void> {
-    const done = this.commits.commit(changes);
-    if (done !== this.last.done)
-      // The failure is reported through `hooks.failed`, which ends this generation.
-      this.last = { done, settled: done.catch(() => undefined) };
-    return this.last.settled;
+    if (this.journal === null || changes.length === 0) return this.written;
+    if (this.turn === null) this.beginTurn(this.journal);
+    this.turn?.changes.push(...changes);
+    return this.written;
   }
 
+  private beginTurn(journal: JournalPort): void {
+    const changes: Change[] = [];
+    this.written = new Promise<void>((resolve) => {
+      const end = (): void => {
+        if (this.turn?.changes !== changes) return;
+        this.turn = null;
+        const { line, position } = commitLine(this.position, changes);
+        this.position = position;
+        this.lines += 1;
+        resolve(journal.append([line]));
+      };
+      this.turn = { changes, end };
+      queueMicrotask(end);
+    }).catch(this.failed);
+  }
+
+  /** Replaces the journal's contents by a snapshot of the table. */
   snapshot(): Promise<void> {
-    return this.commits.snapshot(this.state.table);
+    if (this.journal === null) return this.written;
+    this.turn?.end();
+    const { line, position } = snapshotLine(this.position, this.state.table);
+    this.position = position;
+    this.snapshotBytes = Buffer.byteLength(line) + 1;
+    this.snapshots += 1;
+    const replaced = this.journal.replace([line]);
+    this.written = replaced.catch(this.failed);
+    return replaced;
   }
 
+  /** Call this only between requests, when the table holds exactly the committed changes. */
   compactIfDue(): void {
-    if (!this.hasEnded) this.commits.compactIfDue(this.state.table);
+    if (this.hasEnded || this.journal === null || this.isCompacting) return;
+    if (this.journal.bytes <= compactionBound(this.snapshotBytes)) return;
+    this.isCompacting = true;
+    const ended = (): void => {
+      this.isCompacting = false;
+    };
+    this.snapshot().then(ended, ended);
   }
 
   askToStop(): void {
@@ -126,32 +176,20 @@ const readJournal = async (context: ReplierContext, rules: ReplierRules): Promis
 export const beginGeneration = async (
   context: ReplierContext,
   rules: ReplierRules,
-  hooks: {
-    readonly failed: (error: unknown) => void;
-    readonly reach: (point: ReplierPoint) => void;
-  },
+  failed: OnFailure,
 ): Promise<Generation> => {
   const { table, position } = await readJournal(context, rules);
-  hooks.reach('recovery.read');
+  context.onPoint?.('recovery.read');
   // `restarted` has applied its changes to the table, so the snapshot below includes them.
   const { state } = restarted(table, rules, context.clock.now());
-  let isInUse = false;
   const { journal } = context;
-  const commits = new Commits({
-    journal,
-    position,
-    failed: (error) => {
-      if (isInUse) hooks.failed(error);
-    },
-  });
-  const generation = new Generation(state, commits);
+  const generation = new Generation(state, journal, position, failed);
   try {
     await generation.snapshot();
   } catch (error) {
     journal?.close();
     throw error;
   }
-  isInUse = true;
-  hooks.reach('recovery.durable');
+  context.onPoint?.('recovery.durable');
   return generation;
 };

@@ -19,7 +19,7 @@ export { LINGER_MS } from './inbox.ts';
 export { Journal, JOURNAL_POINTS, type JournalPoint } from './journal.ts';
 export { MailWait } from './mail-wait.ts';
 export { RegisterMail } from './mail.ts';
-export { callRoot, type OutsideCall } from './outside.ts';
+export { callRoot } from './outside.ts';
 export { procedureOf, type ProcedureSpec, registryOf } from './procedures.ts';
 export { OPENING_REPLIES_MAX } from './publisher.ts';
 export { REPLIER_SETTINGS, type ReplierContext, type ReplierPoint } from './replier-options.ts';
@@ -66,7 +66,7 @@ export type { Mark, Procedure, ProcedureOutcome } from './rules/procedure.ts';
 export { admit, refusalWithdrawn, STRAY_REFUSALS_MAX } from './rules/replier/admission.ts';
 export { headerRefused } from './rules/replier/answers.ts';
 export { endClient } from './rules/replier/clients.ts';
-export { applied, feed, finish, nextStep } from './rules/replier/execution.ts';
+export { abandon, applied, doubt, feed, finish, nextStep } from './rules/replier/execution.ts';
 export {
   commitLine,
   COMPACTION_BYTES_MIN,
@@ -85,7 +85,7 @@ export {
 } from './rules/replier/judge.ts';
 export { expire } from './rules/replier/leases.ts';
 export { recover, type Recovery } from './rules/replier/recovery.ts';
-export { restarted } from './rules/replier/replier.ts';
+export { restarted } from './rules/replier/restart.ts';
 export { enforce, setTarget } from './rules/replier/resize.ts';
 export {
   type Admission,

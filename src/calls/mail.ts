@@ -31,11 +31,15 @@ import type {
 import type { Wakeup } from '../ports/wakeup.ts';
 import type { Peers } from '../members/peers.ts';
 import type { OwnRegister } from '../members/register.ts';
-import { MailFolders, NoiseKeeper, stemOf, type FoldersContext } from './folders.ts';
+import { MailFolders, NoiseKeeper, stemOf, fileOf, type FoldersContext } from './folders.ts';
 import { MailWait } from './mail-wait.ts';
 import { PostedMail, type Posted } from './posted-mail.ts';
 
 export const endpointOfRank = (rank: number): string => `rank-${rank}`;
+
+/** NaN if the endpoint is not a master's. */
+export const rankOfEndpoint = (endpoint: string): number =>
+  Number(/^rank-([0-9]+)$/.exec(endpoint)?.[1] ?? Number.NaN);
 
 /** The polling intervals of a master whose program serves or makes calls. */
 const SERVING: MailPace = { pollMs: HEARTBEAT_MS, outsideMs: 1_000, callers: null };
@@ -247,7 +251,7 @@ export class RegisterMail implements ReplierMail {
     if (from === this.endpoint || this.ranks.has(from)) this.ignored.add(key);
     this.outside = this.outside.filter((each) => keyOf(each) !== key);
     if (this.inlineText(announcement) !== null) return;
-    await this.folders.setAside(announcement, this.folders.fileOf(announcement));
+    await this.folders.setAside(announcement, fileOf(announcement.kind, announcement.name));
   }
 
   wait(untilMs: number): Promise<void> {

@@ -16,7 +16,8 @@ import { nextPollMs } from '../members/rules/pace.ts';
 import { MailFolders, stemOf } from './folders.ts';
 import { endpointOfRank } from './mail.ts';
 import { Requester } from './requester.ts';
-import { PRINCIPAL_FLAVOR, resultOf, type CallResult } from './service.ts';
+import { resultOf, type CallResult } from './service.ts';
+import { CREDENTIAL } from './rules/authentication.ts';
 
 const ROOT = endpointOfRank(0);
 const RING_MS = 1_000;
@@ -158,7 +159,7 @@ export const callRoot = async (ports: OutsidePorts, call: OutsideCall): Promise<
     epoch,
     mail,
     key,
-    principal: { flavor: PRINCIPAL_FLAVOR, id: endpoint, groups: [] },
+    principal: { flavor: CREDENTIAL.NAMED, id: endpoint, groups: [] },
     limits: { slots: 1 },
     persistent: !isRepeatable,
   });

@@ -6,7 +6,7 @@
  * Arguments and results are checked against the compiled schemas.
  */
 import { FlockstepError } from '../records/errors.ts';
-import { CONTROL_STEPS } from './rules/replier/replier.ts';
+import { CONTROL_STEPS } from './rules/replier/control-steps.ts';
 import type { CompileSchema } from './schema.ts';
 import type { Procedure } from './rules/procedure.ts';
 
@@ -22,7 +22,7 @@ export type ProcedureSpec = WithoutChecks<Procedure> & {
   readonly result: object;
 };
 
-const NAME = /^[a-z][a-z0-9.-]{0,63}$/;
+export const PROCEDURE_NAME = /^[a-z][a-z0-9.-]{0,63}$/;
 /** The prefix of the built-in procedures, which user procedures may not use. */
 export const OWN_PREFIX = 'flockstep.';
 
@@ -48,7 +48,7 @@ const isJson = (value: unknown): boolean => {
 
 /** Why `name` is not a valid procedure name, or ''. */
 const whyNotName = (name: unknown): string => {
-  if (typeof name !== 'string' || !NAME.test(name))
+  if (typeof name !== 'string' || !PROCEDURE_NAME.test(name))
     return 'a name is a lowercase letter and up to 63 lowercase letters, digits, dots and hyphens';
   if (CONTROL_STEPS.has(name) || name === 'sequence') return 'the name is taken';
   return name.startsWith(OWN_PREFIX) ? `names that begin with ${OWN_PREFIX} are taken` : '';

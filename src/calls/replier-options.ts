@@ -8,31 +8,18 @@ import type { Random } from '../ports/random.ts';
 import { authenticate } from './rules/authentication.ts';
 import type { ClusterKey } from '../records/cluster-key.ts';
 import type { Procedure } from './rules/procedure.ts';
-import type { ReplierRules } from './rules/replier/replier.ts';
+import type { ReplierLimits, ReplierRules } from './rules/replier/state.ts';
 import type { PublisherPoint } from './publisher.ts';
 
 /** Session limits and timeouts. */
-export type ReplierSettings = Pick<
-  ReplierRules,
-  | 'slotsMax'
-  | 'operationsMax'
-  | 'requestBytesMax'
-  | 'replyBytesMax'
-  | 'cachedReplyBytesMax'
-  | 'clientsMax'
-  | 'sessionsPerClientMax'
-  | 'slotBudget'
-  | 'leaseMs'
-  | 'graceMs'
-  | 'afterRestart'
-> & {
+export interface ReplierSettings extends ReplierLimits {
   /** How long a call that seems torn is given to become complete before it is refused. */
   readonly growMs: number;
   /** How long a stopping replier waits for running procedures. */
   readonly drainMs: number;
   /** How many times a request's procedure may throw before the request gets SERVERFAULT. */
   readonly attemptsMax: number;
-};
+}
 
 export const REPLIER_SETTINGS: ReplierSettings = {
   slotsMax: 64,

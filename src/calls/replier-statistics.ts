@@ -1,5 +1,5 @@
 /** A replier's counters and sizes, for diagnostics and for tests of its limits. */
-import type { ReplierCounters } from './rules/replier/replier.ts';
+import type { ReplierCounters } from './rules/replier/state.ts';
 import type { Generation } from './generation.ts';
 import type { Inbox } from './inbox.ts';
 import type { Publisher } from './publisher.ts';

@@ -1,6 +1,6 @@
 /**
  * Drives a replier: reads announced calls, runs their procedures, commits their changes, and only
- * then answers. The decisions are in rules/replier/replier.ts; this file adds the clock, the
+ * then answers. The decisions are in rules/replier; this file adds the clock, the
  * journal and the mail.
  *
  *   announced -> admit -> run steps -> finish -> commit ... durable -> apply marked -> publish
@@ -17,19 +17,11 @@ import { FlockstepError, isFlockstepError, messageOf } from '../records/errors.t
 import { NO_VERIFIER, signed } from './rules/authentication.ts';
 import { sealReply } from './rules/envelope.ts';
 import type { Procedure } from './rules/procedure.ts';
-import {
-  admit,
-  enforce,
-  expire,
-  refusalWithdrawn,
-  setTarget,
-  type Admission,
-  type Answer,
-  type GoneSession,
-  type ReplierRules,
-  type Run,
-} from './rules/replier/replier.ts';
-import type { Change } from './rules/replier/table.ts';
+import { admit, refusalWithdrawn } from './rules/replier/admission.ts';
+import { expire } from './rules/replier/leases.ts';
+import { enforce, setTarget } from './rules/replier/resize.ts';
+import type { Answer, GoneSession, ReplierRules, Run } from './rules/replier/state.ts';
+import type { Change, PendingEffect } from './rules/replier/table.ts';
 import { beginGeneration, type Generation } from './generation.ts';
 import { Inbox, type Picked } from './inbox.ts';
 import { applyPending, pendingOf, runSteps, type RunEnd, type StepContext } from './run-steps.ts';
@@ -66,7 +58,6 @@ export class Replier {
   private expiryAtMs = 0;
   private isDelaying = false;
   private wake: (() => void) | null = null;
-  private cachedStepContext: StepContext | null = null;
   /** Answers that wait for the same sync. */
   private decided: { readonly durable: Promise<void>; readonly answers: Answer[] } | null = null;
   private reopened = 0;
@@ -179,13 +170,12 @@ export class Replier {
   setTarget(session: string, target: number): void {
     const { generation } = this;
     if (generation !== null)
-      void this.commit(generation, setTarget(generation.state, this.rules, session, target));
+      void this.commit(generation, setTarget(generation.state, session, target));
   }
 
   enforce(session: string): void {
     const { generation } = this;
-    if (generation !== null)
-      void this.commit(generation, enforce(generation.state, this.rules, session));
+    if (generation !== null) void this.commit(generation, enforce(generation.state, session));
   }
 
   statistics(): ReplierStatistics {
@@ -203,10 +193,9 @@ export class Replier {
   // --- Generations ---
 
   private async begin(): Promise<void> {
-    const generation = await beginGeneration(this.context, this.rules, {
-      failed: (error) => this.journalFailed(error),
-      reach: (point) => this.reach(point),
-    });
+    const generation = await beginGeneration(this.context, this.rules, (error) =>
+      this.journalFailed(error),
+    );
     generation.state.isDelaying = this.isDelaying;
     // Retries of a request stay unanswered until its effect is applied.
     for (const pending of generation.state.table.pending.values())
@@ -278,7 +267,7 @@ export class Replier {
     // An earlier call in this round may have ended the generation.
     if (generation.hasEnded) return;
     this.reach('pick');
-    const admission: Admission = admit(generation.state, this.rules, { from, name, mail }, nowMs);
+    const admission = admit(generation.state, { from, name, mail }, nowMs);
     switch (admission.kind) {
       case 'noise':
         return this.inbox.setAside(from, name);
@@ -297,10 +286,8 @@ export class Replier {
   }
 
   private stepContext(generation: Generation): StepContext {
-    if (this.cachedStepContext?.generation === generation) return this.cachedStepContext;
-    this.cachedStepContext = {
+    return {
       generation,
-      rules: this.rules,
       procedures: this.procedures,
       clock: this.context.clock,
       log: this.context.log,
@@ -309,7 +296,6 @@ export class Replier {
       commit: (changes) => this.commit(generation, changes),
       reach: (point) => this.reach(point),
     };
-    return this.cachedStepContext;
   }
 
   private execute(generation: Generation, run: Run, intent: readonly Change[]): void {
@@ -350,11 +336,7 @@ export class Replier {
   }
 
   /** Commits an answer's changes, then applies its `marked` effects, then publishes it. */
-  private answer(
-    generation: Generation,
-    answer: Answer,
-    pending: ReturnType<typeof pendingOf>,
-  ): void {
+  private answer(generation: Generation, answer: Answer, pending: readonly PendingEffect[]): void {
     if (answer.changes.length > 0) this.reach('commit.begin');
     const durable = this.commit(generation, answer.changes);
     if (pending.length > 0) {
@@ -383,7 +365,7 @@ export class Replier {
   private async publishApplied(
     generation: Generation,
     answer: Answer,
-    pending: ReturnType<typeof pendingOf>,
+    pending: readonly PendingEffect[],
     durable: Promise<void>,
   ): Promise<void> {
     await durable;
@@ -409,7 +391,7 @@ export class Replier {
 
   private expire(generation: Generation, nowMs: number): void {
     const { leaseMs, graceMs } = this.settings;
-    const { changes, gone } = expire(generation.state, this.rules, nowMs);
+    const { changes, gone } = expire(generation.state, nowMs);
     this.expiryAtMs = nowMs + EXPIRY_MS_MAX;
     for (const renewedAtMs of generation.state.leases.values()) {
       const endMs = Math.floor(renewedAtMs + leaseMs + graceMs) + 1;
@@ -440,8 +422,8 @@ export class Replier {
 
   // --- Helpers ---
 
-  private track(stepContext: Promise<void>): void {
-    const kept = stepContext.catch((error: unknown) => this.fail(error));
+  private track(task: Promise<void>): void {
+    const kept = task.catch((error: unknown) => this.fail(error));
     this.tasks.add(kept);
     void kept.then(() => this.tasks.delete(kept));
   }

@@ -28,6 +28,7 @@ import {
   type RequesterEvent,
   type RequesterState,
   type RequesterTiming,
+  type RequesterDraw,
 } from './rules/requester/state.ts';
 import type { SessionLimits } from './rules/replier/table.ts';
 import { SerialQueue } from '../ports/queues.ts';
@@ -59,12 +60,12 @@ export interface RequesterOptions {
   readonly limits?: Partial<SessionLimits>;
   readonly persistent?: boolean;
   readonly timing?: Partial<RequesterTiming>;
-  readonly outbox?: RequesterOutbox;
+  readonly outbox?: RequesterOutbox | undefined;
 }
 
 export interface CallOptions {
-  readonly signal?: AbortSignal;
-  readonly deadlineMs?: number;
+  readonly signal?: AbortSignal | undefined;
+  readonly deadlineMs?: number | undefined;
   /** The call is safe to execute twice, so it is resent after its session is lost. */
   readonly guarded?: boolean;
   readonly cacheThis?: boolean;
@@ -90,18 +91,13 @@ const configOf = (options: RequesterOptions): RequesterConfig => {
   };
 };
 
-interface Waiting {
-  resolve(outcome: CallOutcome): void;
-  end(): void;
-}
-
 export class Requester {
   readonly config: RequesterConfig;
   private readonly options: RequesterOptions;
   private state: RequesterState;
   private wakeAt = Infinity;
   private lastId = 0;
-  private readonly waiting = new Map<number, Waiting>();
+  private readonly waiting = new Map<number, (outcome: CallOutcome) => void>();
   private readonly resumed = new Map<number, ResumedCall>();
   /** Serializes the posts and withdrawals of each mail name. */
   private readonly names = new SerialQueue();
@@ -157,9 +153,9 @@ export class Requester {
       const cancel = (): void =>
         this.dispatch({ kind: 'cancel', id, text: 'cancelled by its caller' });
       signal?.addEventListener('abort', cancel, { once: true });
-      this.waiting.set(id, {
-        resolve,
-        end: () => signal?.removeEventListener('abort', cancel),
+      this.waiting.set(id, (outcome) => {
+        signal?.removeEventListener('abort', cancel);
+        resolve(outcome);
       });
       this.dispatch({
         kind: 'call',
@@ -192,7 +188,7 @@ export class Requester {
     this.options.outbox?.journal.close();
   }
 
-  private draw(): Parameters<typeof resumeRequester>[0] {
+  private draw(): RequesterDraw {
     const { random } = this.options;
     return {
       seed: random.hex(16),
@@ -247,8 +243,7 @@ export class Requester {
     const waiting = this.waiting.get(id);
     if (waiting !== undefined) {
       this.waiting.delete(id);
-      waiting.end();
-      return waiting.resolve(outcome);
+      return waiting(outcome);
     }
     const resumed = this.resumed.get(id);
     this.resumed.delete(id);

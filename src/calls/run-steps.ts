@@ -18,13 +18,9 @@ import {
   feed,
   finish,
   nextStep,
-  type Answer,
   type Outcome,
-  type ReplierRules,
-  type ReplierState,
-  type Run,
-  type StepToRun,
-} from './rules/replier/replier.ts';
+} from './rules/replier/execution.ts';
+import type { Answer, ReplierState, Run, StepToRun } from './rules/replier/state.ts';
 import type { Change, PendingEffect } from './rules/replier/table.ts';
 import type { Generation } from './generation.ts';
 import type { ReplierPoint } from './replier-options.ts';
@@ -34,7 +30,6 @@ const APPLY_MS_MAX = 5_000;
 
 export interface StepContext {
   readonly generation: Generation;
-  readonly rules: ReplierRules;
   readonly procedures: ReadonlyMap<string, Procedure>;
   readonly clock: Pick<Clock, 'now' | 'sleep'>;
   readonly log: Log;
@@ -118,18 +113,18 @@ const afterThrow = (
   step: StepToRun,
   error: unknown,
 ): RunEnd | null => {
-  const { generation, rules, log, attemptsMax } = work;
+  const { generation, log, attemptsMax } = work;
   const { state } = generation;
   const { from, name } = run;
   log.warn({ from, name, procedure: step.procedure, error: messageOf(error) }, 'a procedure threw');
   if (run.isOutside) {
-    const answer = doubt(state, rules, run);
+    const answer = doubt(state, run);
     return answer === null ? { kind: 'gone' } : { kind: 'answer', answer };
   }
   // `decide` is pure, so it would throw again, and its request must finish in this turn.
   if (!run.isDeciding && work.threw(run) < attemptsMax)
-    return { kind: 'again', changes: abandon(state, rules, run) };
-  feed(state, rules, run, step, { kind: 'fault', text: `${step.procedure} broke` });
+    return { kind: 'again', changes: abandon(state, run) };
+  feed(state, run, step, { kind: 'fault', text: `${step.procedure} broke` });
   return null;
 };
 
@@ -139,11 +134,11 @@ const continueAfter = async (
   step: StepToRun,
   first: Promise<Outcome>,
 ): Promise<RunEnd> => {
-  const { generation, rules } = work;
+  const { generation } = work;
   try {
     const outcome = await first;
     if (generation.hasEnded) return { kind: 'gone' };
-    feed(generation.state, rules, run, step, outcome);
+    feed(generation.state, run, step, outcome);
   } catch (error) {
     if (generation.hasEnded) return { kind: 'gone' };
     const end = afterThrow(work, run, step, error);
@@ -154,18 +149,18 @@ const continueAfter = async (
 
 /** Runs the remaining steps of a request. Returns synchronously if no step is asynchronous. */
 export const runSteps = (work: StepContext, run: Run): RunEnd | Promise<RunEnd> => {
-  const { generation, rules, clock } = work;
+  const { generation, clock } = work;
   const { state } = generation;
   for (;;) {
-    const step = nextStep(state, rules, run, clock.now());
+    const step = nextStep(state, run, clock.now());
     if (step === null) {
-      const answer = finish(state, rules, run, clock.now());
+      const answer = finish(state, run, clock.now());
       return answer === null ? { kind: 'gone' } : { kind: 'answer', answer };
     }
     try {
       const outcome = begin(work, run, step);
       if (outcome instanceof Promise) return continueAfter(work, run, step, outcome);
-      feed(state, rules, run, step, outcome);
+      feed(state, run, step, outcome);
     } catch (error) {
       const end = afterThrow(work, run, step, error);
       if (end !== null) return end;
@@ -186,7 +181,7 @@ export const pendingOf = (state: ReplierState, run: Run): readonly PendingEffect
  * afterwards.
  */
 export const applyPending = async (work: StepContext, pending: PendingEffect): Promise<void> => {
-  const { generation, rules, procedures, clock, log, reach } = work;
+  const { generation, procedures, clock, log, reach } = work;
   const { mark, procedure: name, effect } = pending;
   const procedure = procedures.get(name);
   for (
@@ -200,7 +195,7 @@ export const applyPending = async (work: StepContext, pending: PendingEffect): P
       reach('apply.begin');
       if (!(await procedure.isApplied(effect, mark))) await procedure.apply(effect, mark);
       reach('apply.end');
-      if (!generation.hasEnded) void work.commit(applied(generation.state, rules, mark));
+      if (!generation.hasEnded) void work.commit(applied(generation.state, mark));
       return;
     } catch (error) {
       log.warn({ mark, procedure: name, error: messageOf(error) }, 'an effect was not applied yet');

@@ -7,9 +7,8 @@
  * The time that a schema's patterns take is not bounded.
  */
 import { FlockstepError, boundedText, messageOf } from '../records/errors.ts';
+import type { Validate } from './rules/procedure.ts';
 
-/** Returns '' for a valid value, otherwise the location and reason of the first error. */
-export type Validate = (value: unknown) => string;
 export type CompileSchema = (schema: object, what: string) => Validate;
 
 const refused = (what: string, why: string): FlockstepError =>

@@ -8,8 +8,7 @@
  * `unknown`.
  */
 import { FlockstepError, messageOf } from '../records/errors.ts';
-import { credentialOf } from './rules/authentication.ts';
-import type { Principal } from './rules/envelope.ts';
+import { CREDENTIAL } from './rules/authentication.ts';
 import type { Procedure } from './rules/procedure.ts';
 import type { CallOutcome, Known } from './rules/requester/state.ts';
 import { STATUS, statusName } from './rules/status.ts';
@@ -23,15 +22,14 @@ import type { CallPorts } from '../ports/master.ts';
 import type { Peers } from '../members/peers.ts';
 import type { OwnRegister } from '../members/register.ts';
 import { Journal } from './journal.ts';
-import { endpointOfRank, RegisterMail, type MailPace } from './mail.ts';
-import { registryOf } from './procedures.ts';
+import { endpointOfRank, RegisterMail, rankOfEndpoint, type MailPace } from './mail.ts';
+import { registryOf, PROCEDURE_NAME } from './procedures.ts';
 import { Replier } from './replier.ts';
 import { Requester, type RequesterOutbox } from './requester.ts';
+import { isEndpoint } from './folders.ts';
 
 /** How long a leaving master waits for its last answers to be received. */
 const DELIVERY_MS = 1_000;
-export const PRINCIPAL_FLAVOR = 1;
-const ENDPOINT = /^[a-z0-9][a-z0-9-]{0,31}$/;
 /** An outbox is compacted above this size. */
 const OUTBOX_BYTES_MAX = 1024 * 1024;
 
@@ -75,12 +73,12 @@ export interface CallOutboxControl {
 
 export interface CallOptions {
   /** Aborting ends the call at once: `refused` if it was not yet sent, otherwise `unknown`. */
-  readonly signal?: AbortSignal;
+  readonly signal?: AbortSignal | undefined;
   /**
    * A timeout in milliseconds, after which the call ends as if aborted. Default: it waits until the
    * view ends.
    */
-  readonly deadlineMs?: number;
+  readonly deadlineMs?: number | undefined;
   /** Declares the call safe to execute twice, so that it is resent after its session is lost. */
   readonly guarded?: boolean;
 }
@@ -174,19 +172,10 @@ export class CallService implements Calls {
 
   /** Throws E_USAGE for a duplicate procedure name. */
   constructor(context: CallServiceContext) {
-    const { epoch, rank, own, peers, ports, mayAct, pace } = context;
     this.context = context;
-    this.endpoint = endpointOfRank(rank);
+    this.endpoint = endpointOfRank(context.rank);
     this.procedures = registryOf(context.procedures);
-    this.mail = new RegisterMail({
-      ...ports,
-      epoch,
-      endpoint: this.endpoint,
-      own,
-      peers,
-      mayAct,
-      ...(pace === undefined ? {} : { pace }),
-    });
+    this.mail = new RegisterMail({ ...context.ports, ...context, endpoint: this.endpoint });
   }
 
   /** Whether mail was sent or received recently. */
@@ -220,7 +209,7 @@ export class CallService implements Calls {
     const to = this.endpointOf(peer);
     if (typeof args !== 'object' || args === null || Array.isArray(args))
       throw usage(`arguments of ${procedure} must be an object`);
-    if (!/^[a-z][a-z0-9.-]{0,63}$/.test(procedure))
+    if (!PROCEDURE_NAME.test(procedure))
       throw usage(`${JSON.stringify(procedure)} is not a valid procedure name`);
     if (this.isClosed)
       return { kind: 'refused', status: 'CLOSED', text: 'this master has left its view' };
@@ -268,12 +257,8 @@ export class CallService implements Calls {
     const named = /^rank-(0|[1-9][0-9]{0,5})$/.exec(peer);
     if (named !== null && !isMember(Number(named[1])))
       throw usage(`there is no ${peer} in this view`);
-    if (!ENDPOINT.test(peer)) throw usage(`${JSON.stringify(peer)} is not a valid endpoint`);
+    if (!isEndpoint(peer)) throw usage(`${JSON.stringify(peer)} is not a valid endpoint`);
     return peer;
-  }
-
-  private get principal(): Principal {
-    return { flavor: PRINCIPAL_FLAVOR, id: this.endpoint, groups: [] };
   }
 
   private requester(peer: string): Requester {
@@ -281,7 +266,6 @@ export class CallService implements Calls {
     if (known !== undefined) return known;
     const { epoch, ports, host, persistent } = this.context;
     const { clock, random, clusterKey } = ports;
-    const { machine } = credentialOf(this.principal, host).body as { machine: string };
     const requester = new Requester({
       endpoint: this.endpoint,
       peer,
@@ -289,28 +273,26 @@ export class CallService implements Calls {
       mail: this.mail,
       clock,
       random,
-      principal: this.principal,
-      machine,
+      principal: { flavor: CREDENTIAL.NAMED, id: this.endpoint, groups: [] },
+      machine: host,
       persistent,
       key: clusterKey,
-      ...this.outboxOf(peer),
+      outbox: this.outboxOf(peer),
     });
     this.requesters.set(peer, requester);
     return requester;
   }
 
-  private outboxOf(peer: string): { readonly outbox?: RequesterOutbox } {
+  private outboxOf(peer: string): RequesterOutbox | undefined {
     const { outbox, ports, epoch, incarnation } = this.context;
-    if (outbox === null) return {};
+    if (outbox === null) return undefined;
     return {
-      outbox: {
-        journal: new Journal(ports.outbox(epoch, this.endpoint, peer)),
-        incarnation,
-        bytesMax: OUTBOX_BYTES_MAX,
-        onResumed: ({ steps }, outcome) => {
-          const { step: procedure = '', arguments: args = {} } = steps[0] ?? {};
-          outbox.onResumed?.({ peer, procedure, args }, resultOf(outcome));
-        },
+      journal: new Journal(ports.outbox(epoch, this.endpoint, peer)),
+      incarnation,
+      bytesMax: OUTBOX_BYTES_MAX,
+      onResumed: ({ steps }, outcome) => {
+        const { step: procedure = '', arguments: args = {} } = steps[0] ?? {};
+        outbox.onResumed?.({ peer, procedure, args }, resultOf(outcome));
       },
     };
   }
@@ -326,7 +308,7 @@ export class CallService implements Calls {
     if (outbox === null) return;
     try {
       const peers = ports.directory.listFresh(layout.callOutboxes(epoch, this.endpoint)) ?? [];
-      for (const peer of peers.filter((each) => ENDPOINT.test(each))) this.requester(peer);
+      for (const peer of peers.filter(isEndpoint)) this.requester(peer);
     } catch (error) {
       ports.log.error({ error: messageOf(error) }, 'calls of an earlier life could not be resumed');
     }
@@ -358,7 +340,7 @@ export class CallService implements Calls {
   private closeEndedPeers(): void {
     const { peers } = this.context;
     for (const [peer, requester] of this.requesters) {
-      const rank = Number(/^rank-([0-9]+)$/.exec(peer)?.[1] ?? Number.NaN);
+      const rank = rankOfEndpoint(peer);
       if (!peers.ranks.includes(rank)) continue;
       const lifecycle = peers.frame(rank)?.lifecycle;
       if (lifecycle === 'left' || lifecycle === 'failed') {

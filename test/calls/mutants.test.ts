@@ -26,8 +26,7 @@ import {
   type SessionEntry,
 } from '../../src/calls/index.ts';
 import { type Call, isStepSequence, type StepSequence } from '../../src/records/index.ts';
-import * as replier from '../../src/calls/rules/replier/replier.ts';
-import * as table from '../../src/calls/rules/replier/table.ts';
+import * as replier from '../../src/calls/index.ts';
 import { PureWorld, type Functions } from './pure-world.ts';
 import { openWorld } from './requester-worlds.ts';
 import { rows as requesterRows } from './rows/cli.ts';
@@ -56,24 +55,24 @@ interface InSession extends Arriving {
 
 /** Runs `hook` before `admit`, or in its place if the hook returns an admission. */
 const onCall = (hook: (arriving: Arriving) => Admission | void): Wrapped => ({
-  admit: (state, rules, arrival, nowMs) => {
+  admit: (state, arrival, nowMs) => {
     const { name, mail } = arrival;
     const opened = mail.kind === 'text' ? openCall(mail.text) : null;
-    if (opened?.ok !== true) return replier.admit(state, rules, arrival, nowMs);
+    if (opened?.ok !== true) return replier.admit(state, arrival, nowMs);
     const { digest: _, ...fields } = opened.value;
     const admit: Arriving['admit'] = (otherFields, otherRules) => {
       const text = sealCall({ ...fields, ...otherFields });
       const changed = { ...arrival, mail: { kind: 'text' as const, text, bytes: mail.bytes } };
-      return replier.admit(state, { ...rules, ...otherRules }, changed, nowMs);
+      return replier.admit({ ...state, rules: { ...state.rules, ...otherRules } }, changed, nowMs);
     };
-    return hook({ state, rules, name, call: opened.value, nowMs, admit }) ?? admit();
+    return hook({ state, rules: state.rules, name, call: opened.value, nowMs, admit }) ?? admit();
   },
 });
 
 /** Like `onCall`, for calls of a session that exists. */
 const inSession = (hook: (request: InSession) => Admission | void): Wrapped =>
   onCall((arriving) => {
-    const { state, rules, name, call } = arriving;
+    const { state, name, call } = arriving;
     const header: unknown = call.steps[0]?.arguments;
     if (!isStepSequence(header)) return;
     const entry = state.table.sessions.get(header.session);
@@ -85,7 +84,7 @@ const inSession = (hook: (request: InSession) => Admission | void): Wrapped =>
       running: state.live.get(header.session)?.runs.get(header.slot),
       refuse: (status) => ({
         kind: 'answer',
-        answer: headerRefused(state, rules, { ...call, name }, header, status),
+        answer: headerRefused(state, { ...call, name }, header, status),
       }),
       changeSlot: (change) => {
         const record = entry.slots[header.slot];
@@ -105,19 +104,19 @@ const hasStep = (call: Call, name: string): boolean => call.steps.some(({ step }
 
 /** Changes the fields of a run before it is finished. */
 const finishingAs = (change: (entry: SessionEntry) => Partial<Run>): Wrapped => ({
-  finish: (state, rules, run, nowMs) => {
+  finish: (state, run, nowMs) => {
     const entry = state.table.sessions.get(run.place?.session ?? '');
-    return replier.finish(state, rules, Object.assign(run, entry && change(entry)), nowMs);
+    return replier.finish(state, Object.assign(run, entry && change(entry)), nowMs);
   },
 });
 
 const keepingOnly = (isKept: (run: Run) => boolean): Wrapped => ({
-  finish: (state, rules, run, nowMs) => {
-    const answer = replier.finish(state, rules, run, nowMs);
+  finish: (state, run, nowMs) => {
+    const answer = replier.finish(state, run, nowMs);
     const { place, workDigest } = run;
     if (place === null || isKept(run)) return answer;
     const record = { sequence: place.sequence, state: 'uncached', workDigest, body: '' } as const;
-    table.applyChanges(state.table, [{ kind: 'slot', ...place, record }], rules.reduce);
+    replier.applyChanges(state.table, [{ kind: 'slot', ...place, record }], state.rules.reduce);
     return answer;
   },
 });
@@ -140,11 +139,11 @@ const MUTANTS: readonly { bug: string; wrapped: Wrapped; fails: readonly string[
   {
     bug: 'a reply among the calls is refused like garbage',
     wrapped: {
-      admit: (state, rules, arrival, nowMs) => {
-        const admission = replier.admit(state, rules, arrival, nowMs);
+      admit: (state, arrival, nowMs) => {
+        const admission = replier.admit(state, arrival, nowMs);
         if (admission.kind !== 'noise') return admission;
         const mail = { kind: 'text', text: 'null', bytes: 4 } as const;
-        return replier.admit(state, rules, { ...arrival, mail }, nowMs);
+        return replier.admit(state, { ...arrival, mail }, nowMs);
       },
     },
     fails: ['ENV-DIRECTION'],
@@ -156,12 +155,12 @@ const MUTANTS: readonly { bug: string; wrapped: Wrapped; fails: readonly string[
   },
   {
     bug: 'a restarted owner ends its old client before the new one is confirmed',
-    wrapped: onCall(({ state, rules, call }) => {
+    wrapped: onCall(({ state, call }) => {
       if (!hasStep(call, 'exchange-id')) return;
       const { owner, verifier } = call.steps[0]!.arguments as Partial<ClientRecord>;
       for (const client of state.table.clients.values())
         if (client.owner === owner && client.verifier !== verifier)
-          table.applyChanges(state.table, endClient(state, client).changes, rules.reduce);
+          replier.applyChanges(state.table, endClient(state, client).changes, state.rules.reduce);
     }),
     fails: ['EID-RESTART'],
   },
@@ -292,8 +291,8 @@ const MUTANTS: readonly { bug: string; wrapped: Wrapped; fails: readonly string[
   {
     bug: 'results are not measured',
     wrapped: {
-      feed: (state, rules, run, step, outcome) =>
-        replier.feed(state, rules, Object.assign(run, { bytes: -Infinity }), step, outcome),
+      feed: (state, run, step, outcome) =>
+        replier.feed(state, Object.assign(run, { bytes: -Infinity }), step, outcome),
     },
     fails: ['LIM-MIDWAY', 'LIM-EDGE'],
   },
@@ -310,13 +309,13 @@ const MUTANTS: readonly { bug: string; wrapped: Wrapped; fails: readonly string[
   {
     bug: 'a retired slot starts at 1 again',
     wrapped: {
-      finish: (state, rules, run, nowMs) => {
-        const answer = replier.finish(state, rules, run, nowMs);
+      finish: (state, run, nowMs) => {
+        const answer = replier.finish(state, run, nowMs);
         if (answer === null) return null;
         const resets = answer.changes
           .filter((change) => change.kind === 'slot' && change.record.state === 'free')
           .map((change) => ({ ...change, record: FREE_SLOT }) as Change);
-        table.applyChanges(state.table, resets, rules.reduce);
+        replier.applyChanges(state.table, resets, state.rules.reduce);
         return { ...answer, changes: [...answer.changes, ...resets] };
       },
     },
@@ -332,7 +331,7 @@ const MUTANTS: readonly { bug: string; wrapped: Wrapped; fails: readonly string[
   {
     bug: 'a lease expires while a request runs',
     wrapped: {
-      expire: (state, rules, nowMs) => replier.expire({ ...state, live: new Map() }, rules, nowMs),
+      expire: (state, nowMs) => replier.expire({ ...state, live: new Map() }, nowMs),
     },
     fails: ['LSE-RUNNING'],
   },
@@ -352,10 +351,10 @@ const MUTANTS: readonly { bug: string; wrapped: Wrapped; fails: readonly string[
   {
     bug: 'a session destroys itself before the last step',
     wrapped: {
-      nextStep: (state, rules, run, nowMs) => {
+      nextStep: (state, run, nowMs) => {
         const index = run.steps.findIndex(({ step }) => step === 'destroy-session');
         if (index !== -1) Object.assign(run, { steps: run.steps.slice(0, index + 1) });
-        return replier.nextStep(state, rules, run, nowMs);
+        return replier.nextStep(state, run, nowMs);
       },
     },
     fails: ['DST-LAST'],
@@ -373,7 +372,7 @@ const MUTANTS: readonly { bug: string; wrapped: Wrapped; fails: readonly string[
 const runRow = async (name: string, wrapped: Wrapped): Promise<void> => {
   const row = replierRows.find((each) => each.name === name);
   if (row === undefined) throw new Error(`there is no row ${name}`);
-  await row.run(new PureWorld({ ...replier, ...table, ...wrapped }, row.options));
+  await row.run(new PureWorld({ ...replier, ...wrapped }, row.options));
 };
 
 for (const { bug, wrapped, fails } of MUTANTS)

@@ -18,8 +18,7 @@ import {
   type StepToRun,
   type Change,
 } from '../../src/calls/index.ts';
-import type * as ReplierModule from '../../src/calls/rules/replier/replier.ts';
-import type * as TableModule from '../../src/calls/rules/replier/table.ts';
+import type * as Calls from '../../src/calls/index.ts';
 import { journalEffects, testProcedures } from './procedures.ts';
 import {
   REPLIER,
@@ -33,8 +32,7 @@ import {
   type WorldOptions,
 } from './world.ts';
 
-export type Functions = typeof ReplierModule &
-  Pick<typeof TableModule, 'applyChanges' | 'emptyTable'>;
+export type Functions = typeof Calls;
 
 interface Mail {
   readonly from: string;
@@ -123,7 +121,7 @@ export class PureWorld implements RowWorld {
     // Recovery asks for the mark and applies what is missing.
     for (const { mark } of table.pending.values()) this.#marks.add(mark);
     for (const mark of table.pending.keys())
-      this.#commits.push(this.#functions.applied(state, this.#rules, mark));
+      this.#commits.push(this.#functions.applied(state, mark));
     this.#isDown = false;
     return state;
   }
@@ -186,17 +184,17 @@ export class PureWorld implements RowWorld {
       case 'journal': {
         const state = this.#state.table.states.get(procedure.name);
         const { outcome, effect } = procedure.decide(state, step.args, context);
-        return feed(this.#state, this.#rules, run, step, { kind: 'outcome', outcome, effect });
+        return feed(this.#state, run, step, { kind: 'outcome', outcome, effect });
       }
       case 'marked': {
         const { outcome, effect } = await procedure.prepare(step.args, context);
-        return feed(this.#state, this.#rules, run, step, { kind: 'outcome', outcome, effect });
+        return feed(this.#state, run, step, { kind: 'outcome', outcome, effect });
       }
       default: {
         const life = this.#life;
         const outcome = await procedure.run(step.args, context);
         if (life !== this.#life) throw new Crash('another life');
-        return feed(this.#state, this.#rules, run, step, {
+        return feed(this.#state, run, step, {
           kind: 'outcome',
           outcome,
           effect: null,
@@ -207,34 +205,33 @@ export class PureWorld implements RowWorld {
 
   async #execute(run: Run, mail: Mail): Promise<void> {
     const { abandon, applied, doubt, feed, finish, nextStep } = this.#functions;
-    const rules = this.#rules;
     const life = this.#life;
     let step: StepToRun | null = null;
     try {
-      while ((step = nextStep(this.#state, rules, run, this.#nowMs)) !== null)
+      while ((step = nextStep(this.#state, run, this.#nowMs)) !== null)
         await this.#step(run, mail, step);
     } catch (error) {
       if (life !== this.#life || error instanceof assert.AssertionError) return;
       mail.attempts += 1;
       if (run.isOutside) {
-        const answer = doubt(this.#state, rules, run);
+        const answer = doubt(this.#state, run);
         if (answer !== null) this.#publish(answer);
         return;
       }
       if (mail.attempts < ATTEMPTS_MAX || step === null) {
-        this.#commit(abandon(this.#state, rules, run));
+        this.#commit(abandon(this.#state, run));
         this.#lying.push(mail);
         return;
       }
-      feed(this.#state, rules, run, step, { kind: 'fault', text: String(error) });
+      feed(this.#state, run, step, { kind: 'fault', text: String(error) });
     }
-    const answer = finish(this.#state, rules, run, this.#nowMs);
+    const answer = finish(this.#state, run, this.#nowMs);
     if (answer === null) return;
     this.#commit(answer.changes);
     for (const change of answer.changes)
       if (change.kind === 'pending') {
         this.#marks.add(change.pending.mark);
-        this.#commit(applied(this.#state, rules, change.pending.mark));
+        this.#commit(applied(this.#state, change.pending.mark));
       }
     this.#publish({ ...answer, changes: [] });
   }
@@ -246,7 +243,7 @@ export class PureWorld implements RowWorld {
       text === null
         ? { kind: 'too-large' as const, bytes }
         : { kind: 'text' as const, text, bytes };
-    const admission = admit(this.#state, this.#rules, { from, name, mail: arrival }, this.#nowMs);
+    const admission = admit(this.#state, { from, name, mail: arrival }, this.#nowMs);
     switch (admission.kind) {
       case 'noise':
         return;
@@ -272,7 +269,7 @@ export class PureWorld implements RowWorld {
       assert(round < ROUNDS_MAX, 'the replier comes to rest');
       const lying = this.#lying.splice(0);
       try {
-        const ended = this.#functions.expire(this.#state, this.#rules, this.#nowMs);
+        const ended = this.#functions.expire(this.#state, this.#nowMs);
         this.#commit(ended.changes);
         for (const { session } of ended.gone) this.#cleanUp(session);
         // All of a round are judged before the first of them is waited for.
@@ -417,11 +414,11 @@ export class PureWorld implements RowWorld {
   }
 
   async setTarget(session: string, target: number): Promise<void> {
-    this.#commit(this.#functions.setTarget(this.#state, this.#rules, session, target));
+    this.#commit(this.#functions.setTarget(this.#state, session, target));
   }
 
   async enforce(session: string): Promise<void> {
-    this.#commit(this.#functions.enforce(this.#state, this.#rules, session));
+    this.#commit(this.#functions.enforce(this.#state, session));
   }
 
   #preset(change: Change): void {

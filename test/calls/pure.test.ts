@@ -1,14 +1,13 @@
 /** The rows of the conformance table on functions alone. */
 import { test } from 'node:test';
-import * as replier from '../../src/calls/rules/replier/replier.ts';
-import * as table from '../../src/calls/rules/replier/table.ts';
+import * as calls from '../../src/calls/index.ts';
 import { PureWorld } from './pure-world.ts';
 import { replierRows } from './rows/index.ts';
 
 for (const row of replierRows) {
   const skip = row.notAt?.pure ?? false;
   test(`${row.name} (pure)`, { skip }, async () => {
-    const world = new PureWorld({ ...replier, ...table }, row.options);
+    const world = new PureWorld(calls, row.options);
     try {
       await row.run(world);
     } finally {

@@ -9,12 +9,11 @@
 import { isBell, type Bell } from '../../records/generated/bell.ts';
 
 export type { Bell };
-export type MailKind = Bell['kind'];
 
 /** A piece of mail that is to be announced. */
 export interface WaitingMail {
   readonly peer: string;
-  readonly kind: MailKind;
+  readonly kind: Bell['kind'];
   readonly name: string;
   /** The envelope as an object if it may travel inside a frame, or null if it needs a file. */
   readonly envelope: object | null;

@@ -85,6 +85,13 @@ export const openBody = (text: string): ReplyBody | null => {
 
 // --- Mail names ---
 
+/** Where a request stands in a session's slot table. */
+export interface Place {
+  readonly session: string;
+  readonly slot: number;
+  readonly sequence: number;
+}
+
 /**
  * The name of a call, which its answers share. No two calls have the same name.
  *
@@ -93,12 +100,7 @@ export const openBody = (text: string): ReplyBody | null => {
  * destroy-session or destroy-client. The last two therefore work even when all slots are in use.
  */
 export type MailName =
-  | {
-      readonly kind: 'slot';
-      readonly session: string;
-      readonly slot: number;
-      readonly sequence: number;
-    }
+  | ({ readonly kind: 'slot' } & Place)
   | { readonly kind: 'opening'; readonly tag: string; readonly number: number };
 
 export const mailNameText = (name: MailName): string =>

@@ -9,21 +9,18 @@
  *   outside  Acts elsewhere without a mark: durable intent, then the action, then the commit. After
  *            a crash in between it is in doubt: it never reruns, and its caller gets `unknown`.
  */
+import type { Place } from './envelope.ts';
 
 /**
  * The unique id of one step of a request: session, slot, sequence id, step index and work digest.
  */
 export type Mark = string;
 
-export const markOf = (request: {
-  session: string;
-  slot: number;
-  sequence: number;
-  workDigest: string;
-  /** Index of the step. */
-  step: number;
-}): Mark =>
-  `${request.session}.${request.slot}.${request.sequence}.${request.step}.${request.workDigest}`;
+export const markOf = (
+  { session, slot, sequence }: Place,
+  step: number,
+  workDigest: string,
+): Mark => `${session}.${slot}.${sequence}.${step}.${workDigest}`;
 
 /** The outcome that a procedure returns. */
 export type ProcedureOutcome =
@@ -37,12 +34,12 @@ export interface CallContext {
   readonly signal: AbortSignal;
 }
 
-type Validate = (value: unknown) => string;
+/** Returns '' for a valid value, otherwise the location and reason of the first error. */
+export type Validate = (value: unknown) => string;
 
 interface ProcedureBase {
   /** Must match [a-z][a-z0-9.-]{0,63}, and must not be the name of a control step. */
   readonly name: string;
-  /** Both checks return '' for a valid value, and otherwise the reason. */
   readonly checkArguments: Validate;
   readonly checkResult: Validate;
   /** A lower bound on the size of the result for these arguments, or 0 if unknown. */

@@ -42,15 +42,7 @@ export const STATUS = {
   REFUSED_BY_PROCEDURE: 20001,
 } as const;
 
-export type StatusName = keyof typeof STATUS;
-export type Status = (typeof STATUS)[StatusName];
-
-const NAMES: ReadonlyMap<number, StatusName> = new Map(
-  (Object.keys(STATUS) as StatusName[]).map((name) => [STATUS[name], name]),
-);
-
-/** The name of a status, or its number if this version does not know it. */
-export const statusName = (status: number): string => NAMES.get(status) ?? String(status);
+export type Status = (typeof STATUS)[keyof typeof STATUS];
 
 /** RFC 5531 accept_stat: the outcome of an accepted call. */
 export const ACCEPT = {
@@ -65,7 +57,6 @@ export type AcceptStatus = (typeof ACCEPT)[keyof typeof ACCEPT];
 
 /** RFC 5531 reject_stat: why a call was denied. */
 export const REJECT = { RPC_MISMATCH: 0, AUTH_ERROR: 1 } as const;
-export type RejectStatus = (typeof REJECT)[keyof typeof REJECT];
 
 /**
  * RFC 5531 auth_stat. The RFC leaves the mapping open; here it is fixed:
@@ -78,9 +69,11 @@ export type RejectStatus = (typeof REJECT)[keyof typeof REJECT];
 export const AUTH = { OK: 0, BADCRED: 1, REJECTEDCRED: 2, BADVERF: 3, TOOWEAK: 5 } as const;
 export type AuthStatus = (typeof AUTH)[keyof typeof AUTH];
 
+/** The name of a status, or its number if this version does not know it. */
 const nameIn = (table: Readonly<Record<string, number>>, value: number): string =>
   Object.entries(table).find(([, number]) => number === value)?.[0] ?? String(value);
 
+export const statusName = (status: number): string => nameIn(STATUS, status);
 export const acceptName = (status: number): string => nameIn(ACCEPT, status);
 export const rejectName = (status: number): string => nameIn(REJECT, status);
 export const authName = (status: number): string => nameIn(AUTH, status);

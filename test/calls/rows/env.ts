@@ -50,7 +50,7 @@ const fitsAlone = (reply: Reply): void => {
   const { header } = reply;
   assert(header !== null);
   const sent = { xid: reply.xid, workDigest: reply.workDigest };
-  assert.equal(matchAnswer(reply, header, sent).kind, 'fits');
+  assert.equal(matchAnswer(reply, header, sent), 'fits');
   const others: Reply[] = [
     { ...reply, xid: reply.xid - 1 },
     { ...reply, workDigest: '0'.repeat(64) },
@@ -59,7 +59,7 @@ const fitsAlone = (reply: Reply): void => {
     { ...reply, header: { ...header, slot: header.slot + 1 } },
     { ...reply, header: { ...header, sequence: header.sequence + 1 } },
   ];
-  for (const other of others) assert.notEqual(matchAnswer(other, header, sent).kind, 'fits');
+  for (const other of others) assert.notEqual(matchAnswer(other, header, sent), 'fits');
 };
 
 const xidOpaque: Row = {

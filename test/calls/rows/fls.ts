@@ -128,7 +128,7 @@ const wrongFile: Row = {
       // The requester waits for the second: it takes note of a number that was used twice.
       const place = { session: session.id, slot: 0, sequence: 1 };
       const sent = { xid: 2, workDigest: peer.digestOf(second) };
-      assert.equal(matchAnswer(there.reply, place, sent).kind, 'other-call');
+      assert.equal(matchAnswer(there.reply, place, sent), 'other-call');
     }
     await world.withdraw(peer.endpoint, name);
     headerSays(await session.ask(0, 1, second), STATUS.SEQ_FALSE_RETRY);

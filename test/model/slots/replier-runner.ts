@@ -137,14 +137,14 @@ export class Runner {
       case 'crash':
         return this.#crashed();
       case 'target':
-        return world.commit(setTarget(world.state, world.rules, newest, action.target), 'commit');
+        return world.commit(setTarget(world.state, newest, action.target), 'commit');
       case 'enforce':
-        return world.commit(enforce(world.state, world.rules, newest), 'commit');
+        return world.commit(enforce(world.state, newest), 'commit');
       case 'session':
         return this.#openings.open(action.relation, action.before);
       case 'lapse':
         world.nowMs += world.rules.leaseMs + world.rules.graceMs + 1;
-        world.commit(expire(world.state, world.rules, world.nowMs).changes, 'commit');
+        world.commit(expire(world.state, world.nowMs).changes, 'commit');
         return this.#forgetEnded();
       case 'compact':
         // A snapshot is taken of what is durable: nothing is under way.

@@ -78,7 +78,7 @@ export class ReplierWorld {
   constructor(rules: ReplierRules, sabotage: Sabotage = 'none') {
     this.rules = rules;
     this.sabotage = sabotage;
-    this.state = newReplierState(emptyTable(this.life));
+    this.state = newReplierState(emptyTable(this.life), this.rules);
   }
 
   #at(point: Point, moment: Moment): void {
@@ -138,24 +138,24 @@ export class ReplierWorld {
   admit(name: string, text: string): Admission {
     const bytes = Buffer.byteLength(text);
     const mail = { kind: 'text' as const, text, bytes };
-    return admit(this.state, this.rules, { from: REQUESTER, name, mail }, this.nowMs);
+    return admit(this.state, { from: REQUESTER, name, mail }, this.nowMs);
   }
 
   /** Takes an admitted request to its end; pauses where the rules of the driver let it wait. */
   *execute(admission: Extract<Admission, { kind: 'execute' }>): Work {
-    const { state, rules } = this;
+    const { state } = this;
     const { run, intent } = admission;
     this.commit(intent, 'intent');
     yield 'begun';
     for (;;) {
-      const step = nextStep(state, rules, run, this.nowMs);
+      const step = nextStep(state, run, this.nowMs);
       if (step === null) break;
       const effect = this.#runStep(step);
       const seen = this.executions(step.mark) + (effect === null ? 0 : 1);
-      feed(state, rules, run, step, { kind: 'outcome', outcome: outcomeOf(step, seen), effect });
+      feed(state, run, step, { kind: 'outcome', outcome: outcomeOf(step, seen), effect });
       if (!run.isDeciding) yield 'stepped';
     }
-    const answer = finish(state, rules, run, this.nowMs);
+    const answer = finish(state, run, this.nowMs);
     if (answer !== null) yield* this.settle(answer);
   }
 
@@ -184,7 +184,7 @@ export class ReplierWorld {
     if (this.sabotage === 'redo does not ask for the mark' || !this.marked.has(mark))
       this.marked.set(mark, (this.marked.get(mark) ?? 0) + 1);
     this.#at(apply, 'after');
-    this.commit(applied(this.state, this.rules, mark), thenCommit);
+    this.commit(applied(this.state, mark), thenCommit);
   }
 
   publish(answer: Answer): void {

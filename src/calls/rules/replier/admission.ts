@@ -19,6 +19,7 @@ import {
   type Call,
   type MailName,
   type Principal,
+  type Place,
 } from '../envelope.ts';
 import { check } from '../../../records/assert.ts';
 import {
@@ -29,8 +30,6 @@ import {
   headerRefused,
   inDoubt,
   replied,
-  type Addressee,
-  type Place,
 } from './answers.ts';
 import { CONTROL_STEPS } from './control-steps.ts';
 import { beginRun, finish, nextStep } from './execution.ts';
@@ -42,8 +41,8 @@ import {
   type Admission,
   type Answer,
   type Arrival,
-  type ReplierRules,
   type ReplierState,
+  type Addressee,
 } from './state.ts';
 import { ACCEPT, STATUS, type Status } from '../status.ts';
 import type { SessionEntry } from './table.ts';
@@ -95,20 +94,15 @@ const noise = (state: ReplierState, reason: string): Admission => {
 };
 
 /** Refuses a call that is too large to read, using only its name. */
-const admitUnread = (
-  state: ReplierState,
-  rules: ReplierRules,
-  arrival: Arrival,
-  mailName: MailName,
-): Admission => {
+const admitUnread = (state: ReplierState, arrival: Arrival, mailName: MailName): Admission => {
   const addressee = { from: arrival.from, name: arrival.name, xid: 0, workDigest: '' };
   if (mailName.kind === 'opening') {
     const body = bodyWith([], STATUS.REQ_TOO_BIG);
-    return refuse(state, mailName, bodyRefused(state, rules, addressee, body));
+    return refuse(state, mailName, bodyRefused(state, addressee, body));
   }
   const record = state.table.sessions.get(mailName.session)?.record;
   const status = record?.requester === arrival.from ? STATUS.REQ_TOO_BIG : STATUS.BADSESSION;
-  return refuse(state, mailName, headerRefused(state, rules, addressee, mailName, status));
+  return refuse(state, mailName, headerRefused(state, addressee, mailName, status));
 };
 
 /**
@@ -138,29 +132,22 @@ const salvage = (text: string): { xid: number; workDigest: string } | null => {
 
 const garbage = (
   state: ReplierState,
-  rules: ReplierRules,
   mailName: MailName,
   addressee: Addressee,
   mayGrow: boolean,
 ): Admission => {
   state.counters.garbage += 1;
-  const answer = acceptedWith(state, rules, addressee, ACCEPT.GARBAGE_ARGS);
+  const answer = acceptedWith(state, addressee, ACCEPT.GARBAGE_ARGS);
   return refuse(state, mailName, { ...answer, mayGrow });
 };
 
 /** The checks that RFC 5531 requires before a procedure runs. Returns null if all pass. */
-const rpcRefusal = (
-  state: ReplierState,
-  rules: ReplierRules,
-  call: Call,
-  addressee: Addressee,
-): Answer | null => {
-  if (call.rpcVersion !== RPC_VERSION) return denied(state, rules, addressee, null);
-  if (call.program !== PROGRAM) return acceptedWith(state, rules, addressee, ACCEPT.PROG_UNAVAIL);
-  if (call.version !== PROGRAM_VERSION)
-    return acceptedWith(state, rules, addressee, ACCEPT.PROG_MISMATCH);
+const rpcRefusal = (state: ReplierState, call: Call, addressee: Addressee): Answer | null => {
+  if (call.rpcVersion !== RPC_VERSION) return denied(state, addressee, null);
+  if (call.program !== PROGRAM) return acceptedWith(state, addressee, ACCEPT.PROG_UNAVAIL);
+  if (call.version !== PROGRAM_VERSION) return acceptedWith(state, addressee, ACCEPT.PROG_MISMATCH);
   if (call.procedure !== PROCEDURE_NULL && call.procedure !== PROCEDURE_STEPS)
-    return acceptedWith(state, rules, addressee, ACCEPT.PROC_UNAVAIL);
+    return acceptedWith(state, addressee, ACCEPT.PROC_UNAVAIL);
   return null;
 };
 
@@ -175,34 +162,28 @@ const positionFault = (call: Call): Status | null => {
     : STATUS.OP_NOT_IN_SESSION;
 };
 
-const admitOpening = (
-  state: ReplierState,
-  rules: ReplierRules,
-  admitted: Admitted,
-  nowMs: number,
-): Admission => {
+const admitOpening = (state: ReplierState, admitted: Admitted, nowMs: number): Admission => {
   const { call, addressee, mailName } = admitted;
   const isEmpty = call.procedure === PROCEDURE_NULL || call.steps.length === 0;
   if (isEmpty) {
     const body = call.procedure === PROCEDURE_NULL ? null : { status: STATUS.OK, results: [] };
-    return { kind: 'answer', answer: replied(state, rules, addressee, null, body) };
+    return { kind: 'answer', answer: replied(state, addressee, null, body) };
   }
   const fault = call.from === addressee.from ? positionFault(call) : STATUS.CONN_NOT_BOUND;
   if (fault !== null) {
     const body = bodyWith(call.steps, fault);
-    return refuse(state, mailName, bodyRefused(state, rules, addressee, body));
+    return refuse(state, mailName, bodyRefused(state, addressee, body));
   }
   const run = beginRun(state, addressee, admitted.principal, call.steps, null);
-  const step = nextStep(state, rules, run, nowMs);
+  const step = nextStep(state, run, nowMs);
   check(step === null, 'a control step is decided at once');
-  const answer = finish(state, rules, run, nowMs);
+  const answer = finish(state, run, nowMs);
   check(answer !== null, 'an opening has no session that could be gone');
   return answer.as === 'reply' ? { kind: 'answer', answer } : refuse(state, mailName, answer);
 };
 
 const verdictOf = (
   state: ReplierState,
-  rules: ReplierRules,
   admitted: Admitted,
   header: StepSequence,
   entry: SessionEntry,
@@ -223,20 +204,13 @@ const verdictOf = (
   if (header.highest < header.slot) state.counters.oddHighest += 1;
   let replyBytesMin = 0;
   for (const step of call.steps) {
-    const shape = rules.shape(step.step);
+    const shape = state.rules.shape(step.step);
     if (shape?.resultBytesMin !== undefined && shape.checkArguments(step.arguments) === '')
       replyBytesMin += shape.resultBytesMin(step.arguments);
   }
   return judge(
     record,
-    {
-      operationsMax: limits.operationsMax,
-      requestBytesMax: limits.requestBytesMax,
-      replyBytesMax: limits.replyBytesMax,
-      cachedReplyBytesMax: limits.cachedReplyBytesMax,
-      slots: entry.slots.length,
-      enforcedHighest,
-    },
+    { ...limits, slots: entry.slots.length, enforcedHighest },
     {
       slot: header.slot,
       sequence: header.sequence,
@@ -263,7 +237,6 @@ const isApplying = (state: ReplierState, place: Place): boolean => {
 
 const replay = (
   state: ReplierState,
-  rules: ReplierRules,
   admitted: Admitted,
   place: Place,
   verdict: Extract<Verdict, { kind: 'replay' | 'uncached' }>,
@@ -276,12 +249,11 @@ const replay = (
       ? openBody(verdict.body)
       : bodyWith(steps, STATUS.RETRY_UNCACHED_REP, 'executed before; the reply was not kept');
   check(body !== null, 'a cached body is valid');
-  return { kind: 'answer', answer: replied(state, rules, admitted.addressee, place, body) };
+  return { kind: 'answer', answer: replied(state, admitted.addressee, place, body) };
 };
 
 const admitInSession = (
   state: ReplierState,
-  rules: ReplierRules,
   admitted: Admitted,
   header: StepSequence,
   nowMs: number,
@@ -290,28 +262,28 @@ const admitInSession = (
   const { session, slot, sequence } = header;
   const place = { session, slot, sequence };
   const refused = (status: Status): Admission =>
-    refuse(state, mailName, headerRefused(state, rules, addressee, place, status));
+    refuse(state, mailName, headerRefused(state, addressee, place, status));
   if (call.from !== addressee.from) return refused(STATUS.CONN_NOT_BOUND);
   const entry = state.table.sessions.get(session);
   // Do not reveal that another requester's session exists.
   if (entry?.record.requester !== addressee.from) return refused(STATUS.BADSESSION);
-  const verdict = verdictOf(state, rules, admitted, header, entry);
+  const verdict = verdictOf(state, admitted, header, entry);
   switch (verdict.kind) {
     case 'refused':
       return refused(verdict.status);
     case 'running':
       return { kind: 'silent', reason: 'it is being executed' };
     case 'in-doubt':
-      return refuse(state, mailName, inDoubt(state, rules, addressee, place));
+      return refuse(state, mailName, inDoubt(state, addressee, place));
     case 'replay':
     case 'uncached':
       renew(state, entry, nowMs);
-      return replay(state, rules, admitted, place, verdict);
+      return replay(state, admitted, place, verdict);
     case 'retired': {
-      const changes = applyAndCollect(state, rules, [
+      const changes = applyAndCollect(state, [
         { kind: 'slot', session, slot, record: verdict.next },
       ]);
-      const answer = headerRefused(state, rules, addressee, place, STATUS.BADSLOT, changes);
+      const answer = headerRefused(state, addressee, place, STATUS.BADSLOT, changes);
       return refuse(state, mailName, answer);
     }
     case 'new': {
@@ -320,10 +292,10 @@ const admitInSession = (
       const run = beginRun(state, addressee, admitted.principal, call.steps.slice(1), header);
       // Before an `outside` step begins, the slot records a durable intent, so that recovery knows
       // it may have acted.
-      const isOutside = run.steps.some(({ step }) => rules.shape(step)?.effect === 'outside');
+      const isOutside = run.steps.some(({ step }) => state.rules.shape(step)?.effect === 'outside');
       if (isOutside) run.before = entry.slots[slot] ?? null;
       const intent = isOutside
-        ? applyAndCollect(state, rules, [{ kind: 'slot', session, slot, record: verdict.next }])
+        ? applyAndCollect(state, [{ kind: 'slot', session, slot, record: verdict.next }])
         : [];
       return { kind: 'execute', run, intent };
     }
@@ -333,7 +305,6 @@ const admitInSession = (
 /** Admits a well-formed call, starting with the RPC checks. */
 const admitCall = (
   state: ReplierState,
-  rules: ReplierRules,
   arrival: Arrival,
   mailName: MailName,
   call: Call,
@@ -341,20 +312,20 @@ const admitCall = (
 ): Admission => {
   const { from, name, mail } = arrival;
   const addressee = { from, name, xid: call.xid, workDigest: call.workDigest };
-  const wrong = rpcRefusal(state, rules, call, addressee);
+  const wrong = rpcRefusal(state, call, addressee);
   if (wrong !== null) return refuse(state, mailName, wrong);
-  const authentication = rules.authenticate(call, from);
+  const authentication = state.rules.authenticate(call, from);
   if (!authentication.ok) {
     state.counters.denied += 1;
-    return refuse(state, mailName, denied(state, rules, addressee, authentication.status));
+    return refuse(state, mailName, denied(state, addressee, authentication.status));
   }
   const { principal } = authentication;
-  const refuseAsGarbage = (): Admission => garbage(state, rules, mailName, addressee, false);
+  const refuseAsGarbage = (): Admission => garbage(state, mailName, addressee, false);
   if (workDigestOf(call, principal) !== call.workDigest) return refuseAsGarbage();
   const admitted = { call, addressee, mailName, bytes: mail.bytes, principal };
   const first = call.steps[0];
   if (call.procedure === PROCEDURE_NULL || first?.step !== 'sequence')
-    return admitOpening(state, rules, admitted, nowMs);
+    return admitOpening(state, admitted, nowMs);
   const header: unknown = first.arguments;
   if (!isStepSequence(header)) return refuseAsGarbage();
   const matchesName =
@@ -363,7 +334,7 @@ const admitCall = (
     mailName.slot === header.slot &&
     mailName.sequence === header.sequence;
   if (!matchesName) return refuseAsGarbage();
-  return admitInSession(state, rules, admitted, header, nowMs);
+  return admitInSession(state, admitted, header, nowMs);
 };
 
 /** Parses a call, or returns null if the text is not one. */
@@ -373,25 +344,20 @@ const callOf = (text: string): Call | null => {
 };
 
 /** Decides what to do with one piece of mail that was announced as a call to this replier. */
-export const admit = (
-  state: ReplierState,
-  rules: ReplierRules,
-  arrival: Arrival,
-  nowMs: number,
-): Admission => {
+export const admit = (state: ReplierState, arrival: Arrival, nowMs: number): Admission => {
   const mailName = parseMailName(arrival.name);
   if (mailName === null) return noise(state, 'not a name of mail');
-  if (arrival.mail.kind === 'too-large' || arrival.mail.bytes > rules.requestBytesMax)
-    return admitUnread(state, rules, arrival, mailName);
+  if (arrival.mail.kind === 'too-large' || arrival.mail.bytes > state.rules.requestBytesMax)
+    return admitUnread(state, arrival, mailName);
   const call = callOf(arrival.mail.text);
   if (call === null) {
     const saved = salvage(arrival.mail.text);
     if (saved === null) return noise(state, 'a record of another kind');
     const addressee = { from: arrival.from, name: arrival.name, ...saved };
     // The file may just be incomplete, so the driver should wait before it refuses.
-    return garbage(state, rules, mailName, addressee, true);
+    return garbage(state, mailName, addressee, true);
   }
-  if (call.epoch !== rules.epoch) return noise(state, 'a call of another job');
-  if (call.to !== rules.endpoint) return noise(state, 'a call to another endpoint');
-  return admitCall(state, rules, arrival, mailName, call, nowMs);
+  if (call.epoch !== state.rules.epoch) return noise(state, 'a call of another job');
+  if (call.to !== state.rules.endpoint) return noise(state, 'a call to another endpoint');
+  return admitCall(state, arrival, mailName, call, nowMs);
 };

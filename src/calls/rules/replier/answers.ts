@@ -2,9 +2,16 @@
  * Builds replies and refusals. The header's limits (highest, target, generation) are always
  * current, even when the body is replayed from the reply cache.
  */
-import type { CallStep, ReplyBody, ReplyHeader, StepResult } from '../envelope.ts';
-import { PROGRAM_VERSION, RPC_VERSION } from '../envelope.ts';
-import type { Answer, GoneSession, ReplierRules, ReplierState, ReplyFields } from './state.ts';
+import {
+  PROGRAM_VERSION,
+  RPC_VERSION,
+  type CallStep,
+  type ReplyBody,
+  type ReplyHeader,
+  type StepResult,
+  type Place,
+} from '../envelope.ts';
+import type { Answer, GoneSession, ReplierState, ReplyFields, Addressee } from './state.ts';
 import {
   ACCEPT,
   REJECT,
@@ -15,61 +22,36 @@ import {
 } from '../status.ts';
 import type { Change } from './table.ts';
 
-/** The call that an answer is for. */
-export interface Addressee {
-  readonly from: string;
-  readonly name: string;
-  readonly xid: number;
-  readonly workDigest: string;
-}
-
-export interface Place {
-  readonly session: string;
-  readonly slot: number;
-  readonly sequence: number;
-}
-
 type ReplyContent = Partial<Pick<ReplyFields, 'denied' | 'accepted' | 'header' | 'body'>>;
 
-const fields = (
-  state: ReplierState,
-  rules: ReplierRules,
-  call: Addressee,
-  { denied: refusal = null, accepted = null, header = null, body = null }: ReplyContent,
-): ReplyFields => ({
-  schema: 'flockstep-reply-v1',
-  epoch: rules.epoch,
-  from: rules.endpoint,
-  to: call.from,
-  xid: call.xid,
-  life: state.table.life,
-  denied: refusal,
-  accepted,
-  header,
-  body,
-  workDigest: call.workDigest,
-});
-
 const answer = (
+  state: ReplierState,
   as: Answer['as'],
   call: Addressee,
-  reply: ReplyFields,
+  { denied: refusal = null, accepted = null, header = null, body = null }: ReplyContent,
   changes: readonly Change[] = [],
   gone: readonly GoneSession[] = [],
-): Answer => ({
-  as,
-  to: call.from,
-  name: call.name,
-  reply,
-  changes,
-  gone,
-  mayGrow: false,
-});
+): Answer => {
+  const reply: ReplyFields = {
+    schema: 'flockstep-reply-v1',
+    epoch: state.rules.epoch,
+    from: state.rules.endpoint,
+    to: call.from,
+    xid: call.xid,
+    life: state.table.life,
+    denied: refusal,
+    accepted,
+    header,
+    body,
+    workDigest: call.workDigest,
+  };
+  return { as, to: call.from, name: call.name, reply, changes, gone, mayGrow: false };
+};
 
 /**
  * Builds a reply header. Its limits are zero if the session does not exist or is not the caller's.
  */
-export const headerOf = (
+const headerOf = (
   state: ReplierState,
   place: Place,
   status: Status,
@@ -92,43 +74,32 @@ const SUCCESS = { status: ACCEPT.SUCCESS, low: 0, high: 0 } as const;
 
 export const denied = (
   state: ReplierState,
-  rules: ReplierRules,
   call: Addressee,
   authentication: AuthStatus | null,
 ): Answer => {
   const version = authentication === null ? RPC_VERSION : 0;
-  return answer(
-    'refusal',
-    call,
-    fields(state, rules, call, {
-      denied: {
-        status: authentication === null ? REJECT.RPC_MISMATCH : REJECT.AUTH_ERROR,
-        low: version,
-        high: version,
-        authentication: authentication ?? 0,
-      },
-    }),
-  );
+  return answer(state, 'refusal', call, {
+    denied: {
+      status: authentication === null ? REJECT.RPC_MISMATCH : REJECT.AUTH_ERROR,
+      low: version,
+      high: version,
+      authentication: authentication ?? 0,
+    },
+  });
 };
 
 export const acceptedWith = (
   state: ReplierState,
-  rules: ReplierRules,
   call: Addressee,
   status: AcceptStatus,
 ): Answer => {
   const version = status === ACCEPT.PROG_MISMATCH ? PROGRAM_VERSION : 0;
-  return answer(
-    'refusal',
-    call,
-    fields(state, rules, call, { accepted: { status, low: version, high: version } }),
-  );
+  return answer(state, 'refusal', call, { accepted: { status, low: version, high: version } });
 };
 
 /** Refuses a request because of its header. The slot's sequence id does not advance. */
 export const headerRefused = (
   state: ReplierState,
-  rules: ReplierRules,
   call: Addressee,
   place: Place,
   status: Status,
@@ -136,12 +107,13 @@ export const headerRefused = (
 ): Answer => {
   const isKnown = status !== STATUS.BADSESSION && status !== STATUS.CONN_NOT_BOUND;
   return answer(
+    state,
     'refusal',
     call,
-    fields(state, rules, call, {
+    {
       accepted: SUCCESS,
       header: headerOf(state, place, status, isKnown),
-    }),
+    },
     changes,
   );
 };
@@ -160,12 +132,8 @@ export const bodyWith = (steps: readonly CallStep[], status: Status, text = ''):
 });
 
 /** Refuses a request that has no valid header. */
-export const bodyRefused = (
-  state: ReplierState,
-  rules: ReplierRules,
-  call: Addressee,
-  body: ReplyBody,
-): Answer => answer('refusal', call, fields(state, rules, call, { accepted: SUCCESS, body }));
+export const bodyRefused = (state: ReplierState, call: Addressee, body: ReplyBody): Answer =>
+  answer(state, 'refusal', call, { accepted: SUCCESS, body });
 
 /**
  * Refuses a request that may have been executed. BADSESSION leaves that open, whereas DEADSESSION
@@ -173,16 +141,14 @@ export const bodyRefused = (
  */
 export const inDoubt = (
   state: ReplierState,
-  rules: ReplierRules,
   call: Addressee,
   place: Place,
   changes: readonly Change[] = [],
-): Answer => headerRefused(state, rules, call, place, STATUS.BADSESSION, changes);
+): Answer => headerRefused(state, call, place, STATUS.BADSESSION, changes);
 
 /** Builds the reply to a request that was executed, just now or before a retry. */
 export const replied = (
   state: ReplierState,
-  rules: ReplierRules,
   call: Addressee,
   place: Place | null,
   body: ReplyBody | null,
@@ -190,6 +156,5 @@ export const replied = (
   gone: readonly GoneSession[] = [],
 ): Answer => {
   const header = place === null ? null : headerOf(state, place, STATUS.OK);
-  const reply = fields(state, rules, call, { accepted: SUCCESS, header, body });
-  return answer('reply', call, reply, changes, gone);
+  return answer(state, 'reply', call, { accepted: SUCCESS, header, body }, changes, gone);
 };

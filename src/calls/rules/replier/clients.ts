@@ -1,7 +1,9 @@
 /** Helpers that the control steps and the leases share. */
-import { sortedText, type Principal, type StepResult } from '../envelope.ts';
+import { sortedText, type Principal, type StepResult, type CallStep } from '../envelope.ts';
 import { endSession, sessionsOf, type GoneSession, type ReplierState } from './state.ts';
 import type { Change, ClientRecord } from './table.ts';
+import { result } from './answers.ts';
+import type { Status } from '../status.ts';
 
 /** The result of a control step, and the changes that it makes. */
 export interface Decided {
@@ -9,6 +11,15 @@ export interface Decided {
   readonly changes: readonly Change[];
   readonly gone: readonly GoneSession[];
 }
+
+export const withoutChanges = (made: StepResult): Decided => ({
+  result: made,
+  changes: [],
+  gone: [],
+});
+
+export const statusOnly = (step: CallStep, status: Status, text = ''): Decided =>
+  withoutChanges(result(step.step, status, text.slice(0, 512)));
 
 export const samePrincipal = (a: Principal, b: Principal): boolean =>
   a.flavor === b.flavor && a.id === b.id && sortedText(a.groups) === sortedText(b.groups);

@@ -8,7 +8,14 @@
 import { result } from './answers.ts';
 import { createSession } from './create-session.ts';
 import type { CallStep, StepResult } from '../envelope.ts';
-import { endClient, hex8, samePrincipal, type Decided } from './clients.ts';
+import {
+  endClient,
+  hex8,
+  samePrincipal,
+  statusOnly,
+  withoutChanges,
+  type Decided,
+} from './clients.ts';
 import {
   isStepDestroyClient,
   whyStepDestroyClient,
@@ -25,8 +32,8 @@ import {
 import { FREE_SLOT } from './judge.ts';
 import { leastRecentlyUsed } from './leases.ts';
 import { endSession, hasRuns, isApplyingFor, sessionsOf } from './state.ts';
-import type { ReplierRules, ReplierState, Run } from './state.ts';
-import { STATUS, type Status } from '../status.ts';
+import type { ReplierState, Run } from './state.ts';
+import { STATUS } from '../status.ts';
 import type { ClientRecord } from './table.ts';
 import { successor } from '../sequence.ts';
 
@@ -38,12 +45,6 @@ export const CONTROL_STEPS: ReadonlySet<string> = new Set([
 ]);
 
 const UPDATE_CONFIRMED = 1;
-
-const statusOnly = (step: CallStep, status: Status, text = ''): Decided => ({
-  result: result(step.step, status, text.slice(0, 512)),
-  changes: [],
-  gone: [],
-});
 
 const identified = (step: CallStep, client: ClientRecord): StepResult => ({
   step: step.step,
@@ -62,7 +63,6 @@ const identified = (step: CallStep, client: ClientRecord): StepResult => ({
  */
 const newClient = (
   state: ReplierState,
-  rules: ReplierRules,
   run: Run,
   step: CallStep,
   args: StepExchangeId,
@@ -71,8 +71,8 @@ const newClient = (
 ): Decided => {
   const { table, counters } = state;
   const leaving = [...replaced];
-  if (table.clients.size - leaving.length >= rules.clientsMax) {
-    const evicted = leastRecentlyUsed(state, rules, nowMs);
+  if (table.clients.size - leaving.length >= state.rules.clientsMax) {
+    const evicted = leastRecentlyUsed(state, nowMs);
     if (evicted === null) return statusOnly(step, STATUS.NOSPC, 'as many clients as there may be');
     counters.evictedClients += 1;
     leaving.push(evicted);
@@ -94,26 +94,15 @@ const newClient = (
   };
 };
 
-const holdsState = (
-  state: ReplierState,
-  rules: ReplierRules,
-  client: ClientRecord,
-  nowMs: number,
-): boolean => {
+const holdsState = (state: ReplierState, client: ClientRecord, nowMs: number): boolean => {
   const renewedAtMs = state.leases.get(client.clientId) ?? nowMs;
   const sessions = sessionsOf(state, client.clientId);
-  const isAlive = nowMs - renewedAtMs <= rules.leaseMs;
+  const isAlive = nowMs - renewedAtMs <= state.rules.leaseMs;
   return sessions.length > 0 && (isAlive || sessions.some((session) => hasRuns(state, session)));
 };
 
 /** Implements the nine cases of RFC 8881, section 18.35.4. */
-const exchangeId = (
-  state: ReplierState,
-  rules: ReplierRules,
-  run: Run,
-  step: CallStep,
-  nowMs: number,
-): Decided => {
+const exchangeId = (state: ReplierState, run: Run, step: CallStep, nowMs: number): Decided => {
   const args: unknown = step.arguments;
   if (!isStepExchangeId(args)) return statusOnly(step, STATUS.BADXDR, whyStepExchangeId());
   if ((args.flags & ~UPDATE_CONFIRMED) !== 0)
@@ -128,15 +117,15 @@ const exchangeId = (
     if (confirmed.verifier !== args.verifier)
       return statusOnly(step, STATUS.NOT_SAME, 'another life');
     if (!isSamePrincipal) return statusOnly(step, STATUS.PERM, 'another principal');
-    return { result: identified(step, confirmed), changes: [], gone: [] };
+    return withoutChanges(identified(step, confirmed));
   }
   // A new EXCHANGE_ID replaces the owner's unconfirmed records.
   if (confirmed === undefined || (isSamePrincipal && confirmed.verifier !== args.verifier))
-    return newClient(state, rules, run, step, args, unconfirmed, nowMs);
-  if (isSamePrincipal) return { result: identified(step, confirmed), changes: [], gone: [] };
-  if (holdsState(state, rules, confirmed, nowMs))
+    return newClient(state, run, step, args, unconfirmed, nowMs);
+  if (isSamePrincipal) return withoutChanges(identified(step, confirmed));
+  if (holdsState(state, confirmed, nowMs))
     return statusOnly(step, STATUS.CLID_INUSE, 'another principal uses this owner');
-  return newClient(state, rules, run, step, args, [confirmed, ...unconfirmed], nowMs);
+  return newClient(state, run, step, args, [confirmed, ...unconfirmed], nowMs);
 };
 
 const destroySession = (
@@ -178,7 +167,6 @@ const destroyClient = (state: ReplierState, run: Run, step: CallStep): Decided =
 
 export const controlStep = (
   state: ReplierState,
-  rules: ReplierRules,
   run: Run,
   step: CallStep,
   isLast: boolean,
@@ -186,9 +174,9 @@ export const controlStep = (
 ): Decided => {
   switch (step.step) {
     case 'exchange-id':
-      return exchangeId(state, rules, run, step, nowMs);
+      return exchangeId(state, run, step, nowMs);
     case 'create-session':
-      return createSession(state, rules, run, step, nowMs);
+      return createSession(state, run, step, nowMs);
     case 'destroy-session':
       return destroySession(state, run, step, isLast);
     case 'destroy-client':

@@ -8,7 +8,14 @@
  */
 import { hash } from 'node:crypto';
 import { result } from './answers.ts';
-import { endClient, hex8, samePrincipal, type Decided } from './clients.ts';
+import {
+  endClient,
+  hex8,
+  samePrincipal,
+  statusOnly,
+  withoutChanges,
+  type Decided,
+} from './clients.ts';
 import { bodyText, openBody, sortedText, type CallStep, type StepResult } from '../envelope.ts';
 import { check } from '../../../records/assert.ts';
 import {
@@ -46,8 +53,6 @@ const CREATION_LIMITS = {
 const creationDigestOf = (args: object): string =>
   hash('sha256', `flockstep-call-creation-v1\0${sortedText(args)}`, 'hex');
 
-const withoutChanges = (made: StepResult): Decided => ({ result: made, changes: [], gone: [] });
-
 const argumentFault = (args: StepCreateSession): Status | null => {
   if ((args.flags & ~PERSIST) !== 0) return STATUS.INVAL;
   const isTooSmall =
@@ -81,7 +86,6 @@ interface Created {
  */
 const create = (
   state: ReplierState,
-  rules: ReplierRules,
   run: Run,
   client: ClientRecord,
   args: StepCreateSession,
@@ -91,7 +95,7 @@ const create = (
   const changes: Change[] = [];
   const gone: GoneSession[] = [];
   const ending = [...leaving];
-  if (own.length >= rules.sessionsPerClientMax) {
+  if (own.length >= state.rules.sessionsPerClientMax) {
     const evicted = evictable(state, own);
     if (evicted === null) return null;
     state.counters.evictedSessions += 1;
@@ -100,14 +104,14 @@ const create = (
     changes.push(ended.change);
     gone.push(ended.gone);
   }
-  const limits = limitsFor(args, rules);
-  const granted = grantSlots(state, rules, limits.slots, ending);
+  const limits = limitsFor(args, state.rules);
+  const granted = grantSlots(state, limits.slots, ending);
   const { table } = state;
   const record: SessionRecord = {
-    session: hex8(table.life) + hex8(table.sessionsMade + 1) + rules.random(),
+    session: hex8(table.life) + hex8(table.sessionsMade + 1) + state.rules.random(),
     clientId: client.clientId,
     requester: run.from,
-    persistent: rules.persistent && (args.flags & PERSIST) !== 0,
+    persistent: state.rules.persistent && (args.flags & PERSIST) !== 0,
     limits,
     enforcedHighest: granted.count - 1,
     targetHighest: granted.count - 1,
@@ -143,7 +147,6 @@ const createdResult = (
 /** Phases 3 and 4. Their outcome is cached, even if it is a failure. */
 const confirmAndCreate = (
   state: ReplierState,
-  rules: ReplierRules,
   run: Run,
   step: CallStep,
   client: ClientRecord,
@@ -151,7 +154,7 @@ const confirmAndCreate = (
   nowMs: number,
 ): Decided & { readonly confirmed: boolean } => {
   const failed = (status: Status, text: string): Decided & { confirmed: boolean } => ({
-    ...withoutChanges(result(step.step, status, text)),
+    ...statusOnly(step, status, text),
     confirmed: client.confirmed,
   });
   if (!samePrincipal(client.principal, run.principal))
@@ -163,7 +166,7 @@ const confirmAndCreate = (
         (other) => other.confirmed && other.owner === client.owner,
       );
   const leaving = earlier.flatMap(({ clientId }) => sessionsOf(state, clientId));
-  const created = create(state, rules, run, client, args, leaving);
+  const created = create(state, run, client, args, leaving);
   if (created === null)
     return failed(STATUS.NOSPC, 'as many sessions as there may be, all at work');
   const ended = earlier.map((other) => endClient(state, other));
@@ -179,20 +182,16 @@ const confirmAndCreate = (
 
 export const createSession = (
   state: ReplierState,
-  rules: ReplierRules,
   run: Run,
   step: CallStep,
   nowMs: number,
 ): Decided => {
   const args: unknown = step.arguments;
-  const statusOnly = (status: Status, text = ''): Decided =>
-    withoutChanges(result(step.step, status, text));
-  if (!isStepCreateSession(args))
-    return statusOnly(STATUS.BADXDR, whyStepCreateSession().slice(0, 512));
+  if (!isStepCreateSession(args)) return statusOnly(step, STATUS.BADXDR, whyStepCreateSession());
   const client = state.table.clients.get(args.clientId);
-  if (client === undefined) return statusOnly(STATUS.STALE_CLIENTID);
+  if (client === undefined) return statusOnly(step, STATUS.STALE_CLIENTID);
   const fault = argumentFault(args);
-  if (fault !== null) return statusOnly(fault);
+  if (fault !== null) return statusOnly(step, fault);
   const workDigest = creationDigestOf(args);
   const verdict = judge(client.creation, CREATION_LIMITS, {
     slot: 0,
@@ -204,7 +203,7 @@ export const createSession = (
     bytes: 0,
     replyBytesMin: 0,
   });
-  if (verdict.kind === 'refused') return statusOnly(verdict.status);
+  if (verdict.kind === 'refused') return statusOnly(step, verdict.status);
   if (verdict.kind === 'replay') {
     const kept = openBody(verdict.body)?.results[0];
     check(kept !== undefined, 'a cached result of create-session is valid');
@@ -212,8 +211,8 @@ export const createSession = (
   }
   check(verdict.kind === 'new', 'creation is decided at once: never running, uncached or in doubt');
   // DELAY neither advances the slot nor is cached, so the same request may be sent again.
-  if (state.isDelaying) return statusOnly(STATUS.DELAY);
-  const made = confirmAndCreate(state, rules, run, step, client, args, nowMs);
+  if (state.isDelaying) return statusOnly(step, STATUS.DELAY);
+  const made = confirmAndCreate(state, run, step, client, args, nowMs);
   const body = bodyText({ status: made.result.status, results: [made.result] });
   const moved: ClientRecord = {
     ...client,

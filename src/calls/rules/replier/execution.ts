@@ -19,12 +19,19 @@ import {
   type StepResult,
 } from '../envelope.ts';
 import { check } from '../../../records/assert.ts';
-import { bodyRefused, inDoubt, result, replied, type Addressee } from './answers.ts';
+import { bodyRefused, inDoubt, result, replied } from './answers.ts';
 import { CONTROL_STEPS, controlStep } from './control-steps.ts';
 import type { StepSequence } from '../../../records/generated/step-sequence.ts';
 import { markOf, type ProcedureOutcome } from '../procedure.ts';
-import { liveSession, applyAndCollect } from './state.ts';
-import type { Answer, ReplierRules, ReplierState, Run, StepToRun } from './state.ts';
+import {
+  liveSession,
+  applyAndCollect,
+  type Answer,
+  type ReplierState,
+  type Run,
+  type StepToRun,
+  type Addressee,
+} from './state.ts';
 import { afterUse } from './resize.ts';
 import { STATUS, type Status } from '../status.ts';
 import type { Change } from './table.ts';
@@ -54,12 +61,8 @@ export const beginRun = (
   steps: readonly CallStep[],
   header: StepSequence | null,
 ): Run => {
-  const entry = header === null ? undefined : state.table.sessions.get(header.session);
   const run: Run = {
-    from: addressee.from,
-    name: addressee.name,
-    xid: addressee.xid,
-    workDigest: addressee.workDigest,
+    ...addressee,
     principal,
     place:
       header === null
@@ -69,7 +72,6 @@ export const beginRun = (
     cacheThis: header?.cacheThis ?? true,
     acknowledgedGeneration: header?.acknowledgedGeneration ?? 0,
     steps,
-    persistent: entry?.record.persistent ?? false,
     results: [],
     changes: [],
     prepared: [],
@@ -134,33 +136,22 @@ const refuseStep = (state: ReplierState, run: Run, status: Status, text = ''): v
   addResult(state, run, bytes <= roomFor(state, run).bytes ? stepResult : result(step, status));
 };
 
-const decideControl = (
-  state: ReplierState,
-  rules: ReplierRules,
-  run: Run,
-  step: CallStep,
-  nowMs: number,
-): void => {
+const decideControl = (state: ReplierState, run: Run, step: CallStep, nowMs: number): void => {
   run.isDeciding = true;
   const isLast = run.results.length + 1 === run.steps.length;
-  const decided = controlStep(state, rules, run, step, isLast, nowMs);
-  run.changes.push(...applyAndCollect(state, rules, decided.changes));
+  const decided = controlStep(state, run, step, isLast, nowMs);
+  run.changes.push(...applyAndCollect(state, decided.changes));
   run.gone.push(...decided.gone);
   addResult(state, run, decided.result);
 };
 
 /** Returns the next step for the driver to run, or null when the run is ready for `finish`. */
-export const nextStep = (
-  state: ReplierState,
-  rules: ReplierRules,
-  run: Run,
-  nowMs: number,
-): StepToRun | null => {
+export const nextStep = (state: ReplierState, run: Run, nowMs: number): StepToRun | null => {
   while (!run.hasEnded && !isGone(state, run)) {
     const step = run.steps[run.results.length];
     if (step === undefined) break;
-    const shape = rules.shape(step.step);
-    if (CONTROL_STEPS.has(step.step)) decideControl(state, rules, run, step, nowMs);
+    const shape = state.rules.shape(step.step);
+    if (CONTROL_STEPS.has(step.step)) decideControl(state, run, step, nowMs);
     else if (step.step === 'sequence') refuseStep(state, run, STATUS.SEQUENCE_POS);
     else if (shape === null || run.place === null)
       refuseStep(state, run, STATUS.OP_ILLEGAL, `no such procedure: ${step.step}`);
@@ -172,13 +163,11 @@ export const nextStep = (
       else {
         if (shape.effect === 'outside') run.isOutside = true;
         if (shape.effect === 'journal') run.isDeciding = true;
-        const { session, slot, sequence } = run.place;
-        const { workDigest } = run;
         return {
           procedure: step.step,
           effect: shape.effect,
           args: step.arguments,
-          mark: markOf({ session, slot, sequence, workDigest, step: run.results.length }),
+          mark: markOf(run.place, run.results.length, run.workDigest),
         };
       }
     }
@@ -187,13 +176,7 @@ export const nextStep = (
 };
 
 /** Records the outcome of the step that `nextStep` returned. */
-export const feed = (
-  state: ReplierState,
-  rules: ReplierRules,
-  run: Run,
-  step: StepToRun,
-  fed: Outcome,
-): void => {
+export const feed = (state: ReplierState, run: Run, step: StepToRun, fed: Outcome): void => {
   if (isGone(state, run)) return;
   if (fed.kind === 'fault') return refuseStep(state, run, STATUS.SERVERFAULT, fed.text);
   const { outcome, effect } = fed;
@@ -208,7 +191,7 @@ export const feed = (
   if (!fits || effect === null) return;
   const { procedure, mark } = step;
   if (step.effect === 'journal')
-    run.changes.push(...applyAndCollect(state, rules, [{ kind: 'effect', procedure, effect }]));
+    run.changes.push(...applyAndCollect(state, [{ kind: 'effect', procedure, effect }]));
   else run.prepared.push({ kind: 'pending', pending: { mark, procedure, effect } });
 };
 
@@ -220,24 +203,19 @@ const release = (state: ReplierState, run: Run): void => {
  * Completes a run: updates the slot, commits the effects and builds the reply. Returns null if the
  * session ended meanwhile, in which case nothing of the request is kept.
  */
-export const finish = (
-  state: ReplierState,
-  rules: ReplierRules,
-  run: Run,
-  nowMs: number,
-): Answer | null => {
+export const finish = (state: ReplierState, run: Run, nowMs: number): Answer | null => {
   const status = run.results.at(-1)?.status ?? STATUS.OK;
   const body: ReplyBody = { status, results: run.results };
   state.counters.executed += 1;
   if (run.place === null) {
-    if (status === STATUS.OK) return replied(state, rules, run, null, body, run.changes, run.gone);
-    return { ...bodyRefused(state, rules, run, body), changes: run.changes, gone: run.gone };
+    if (status === STATUS.OK) return replied(state, run, null, body, run.changes, run.gone);
+    return { ...bodyRefused(state, run, body), changes: run.changes, gone: run.gone };
   }
   const { session, slot, sequence } = run.place;
   const endsItself = run.gone.some((gone) => gone.session === session);
   if (endsItself) {
-    const changes = [...run.changes, ...applyAndCollect(state, rules, run.prepared)];
-    return replied(state, rules, run, run.place, body, changes, run.gone);
+    const changes = [...run.changes, ...applyAndCollect(state, run.prepared)];
+    return replied(state, run, run.place, body, changes, run.gone);
   }
   const entry = isGone(state, run) ? undefined : state.table.sessions.get(session);
   if (entry === undefined) return null;
@@ -250,52 +228,49 @@ export const finish = (
     body: isCached ? text : '',
   };
   release(state, run);
-  const changes = applyAndCollect(state, rules, [
+  const changes = applyAndCollect(state, [
     ...run.prepared,
-    ...afterUse(state, rules, entry, run),
+    ...afterUse(state, entry, run),
     { kind: 'slot', session, slot, record },
   ]);
   liveSession(state, session).usedAtMs = nowMs;
   state.leases.set(entry.record.clientId, nowMs);
   const all = run.changes.length === 0 ? changes : [...run.changes, ...changes];
-  return replied(state, rules, run, run.place, body, all, run.gone);
+  return replied(state, run, run.place, body, all, run.gone);
 };
 
 /**
  * Cancels a run whose procedure threw before it had any effect, so that the request can be retried.
  * Returns the changes that undo a durable intent.
  */
-export const abandon = (state: ReplierState, rules: ReplierRules, run: Run): readonly Change[] => {
+export const abandon = (state: ReplierState, run: Run): readonly Change[] => {
   check(!run.isOutside, 'a run that began an outside step is never abandoned');
   check(!run.isDeciding, 'a run that has changed the table is never abandoned');
   if (run.place === null || isGone(state, run)) return [];
   release(state, run);
   if (run.before === null) return [];
   const { session, slot } = run.place;
-  return applyAndCollect(state, rules, [{ kind: 'slot', session, slot, record: run.before }]);
+  return applyAndCollect(state, [{ kind: 'slot', session, slot, record: run.before }]);
 };
 
 /**
  * Ends a run whose `outside` effect may or may not have happened: marks the slot in doubt and the
  * session dead.
  */
-export const doubt = (state: ReplierState, rules: ReplierRules, run: Run): Answer | null => {
+export const doubt = (state: ReplierState, run: Run): Answer | null => {
   if (run.place === null || isGone(state, run)) return null;
   const { session, slot, sequence } = run.place;
   const entry = state.table.sessions.get(session);
   if (entry === undefined) return null;
   release(state, run);
   const record = { sequence, state: 'in-doubt' as const, workDigest: run.workDigest, body: '' };
-  const changes = applyAndCollect(state, rules, [
+  const changes = applyAndCollect(state, [
     { kind: 'slot', session, slot, record },
     { kind: 'session', record: { ...entry.record, dead: true } },
   ]);
-  return inDoubt(state, rules, run, run.place, changes);
+  return inDoubt(state, run, run.place, changes);
 };
 
 /** Records that the `marked` effect with this mark has been applied. */
-export const applied = (
-  state: ReplierState,
-  rules: ReplierRules,
-  mark: string,
-): readonly Change[] => applyAndCollect(state, rules, [{ kind: 'applied', mark }]);
+export const applied = (state: ReplierState, mark: string): readonly Change[] =>
+  applyAndCollect(state, [{ kind: 'applied', mark }]);

@@ -6,7 +6,7 @@
  */
 import { endClient } from './clients.ts';
 import { hasRuns, applyAndCollect, sessionsOf } from './state.ts';
-import type { GoneSession, ReplierRules, ReplierState } from './state.ts';
+import type { GoneSession, ReplierState } from './state.ts';
 import type { Change, ClientRecord } from './table.ts';
 
 const idleMs = (state: ReplierState, clientId: string, nowMs: number): number =>
@@ -21,10 +21,9 @@ const isBusy = (state: ReplierState, clientId: string): boolean =>
  */
 export const expire = (
   state: ReplierState,
-  rules: ReplierRules,
   nowMs: number,
 ): { readonly changes: readonly Change[]; readonly gone: readonly GoneSession[] } => {
-  const boundMs = rules.leaseMs + rules.graceMs;
+  const boundMs = state.rules.leaseMs + state.rules.graceMs;
   const overdue = [...state.table.clients.values()].filter(
     ({ clientId }) => idleMs(state, clientId, nowMs) > boundMs && !isBusy(state, clientId),
   );
@@ -34,7 +33,6 @@ export const expire = (
   return {
     changes: applyAndCollect(
       state,
-      rules,
       ended.flatMap(({ changes }) => changes),
     ),
     gone: ended.flatMap(({ gone }) => gone),
@@ -45,15 +43,11 @@ export const expire = (
  * Chooses the client to evict: an unconfirmed one, or else one whose lease has expired, and among
  * those the longest idle. Returns null if there is none.
  */
-export const leastRecentlyUsed = (
-  state: ReplierState,
-  rules: ReplierRules,
-  nowMs: number,
-): ClientRecord | null => {
+export const leastRecentlyUsed = (state: ReplierState, nowMs: number): ClientRecord | null => {
   const candidates = [...state.table.clients.values()].filter(
     (client) =>
       !isBusy(state, client.clientId) &&
-      (!client.confirmed || idleMs(state, client.clientId, nowMs) > rules.leaseMs),
+      (!client.confirmed || idleMs(state, client.clientId, nowMs) > state.rules.leaseMs),
   );
   const longest = (a: ClientRecord, b: ClientRecord): number =>
     Number(a.confirmed) - Number(b.confirmed) ||

@@ -29,6 +29,7 @@ import {
   type Reducer,
   type SessionEntry,
 } from './table.ts';
+import type { JournalContents } from '../../../ports/journal.ts';
 
 export interface DamagedLine {
   /** The line number across all segments, from 1. */
@@ -55,11 +56,6 @@ export type Recovery =
       readonly report: RecoveryReport;
     }
   | { readonly kind: 'refused'; readonly reason: string; readonly damaged: readonly DamagedLine[] };
-
-export interface RecoveryInput {
-  readonly lines: readonly string[];
-  readonly isCut: boolean;
-}
 
 export interface RecoveryOptions {
   /** The number of the life that is starting. */
@@ -103,11 +99,6 @@ const openItems = (text: string, line: number): Item[] => {
   });
 };
 
-interface LenientLine {
-  readonly number: number;
-  readonly scope: LineScope;
-}
-
 const isTexts = (value: unknown): value is string[] =>
   Array.isArray(value) && value.every((entry) => typeof entry === 'string');
 
@@ -117,7 +108,7 @@ const sameScope = (a: LineScope, b: LineScope): boolean => JSON.stringify(a) ===
  * Reads the number and scope of a damaged line. They are trusted only if the scope matches the
  * changes, because damage in one spot cannot alter both consistently.
  */
-const readLeniently = (text: string): LenientLine | null => {
+const readLeniently = (text: string): JournalPosition | null => {
   try {
     const line = JSON.parse(text) as { number?: unknown; scope?: unknown; changes?: unknown };
     const scope = line.scope as LineScope;
@@ -163,7 +154,7 @@ class Fold {
     this.table = emptyTable(options.life);
   }
 
-  recover(input: RecoveryInput): Recovery {
+  recover(input: JournalContents): Recovery {
     const texts = input.isCut ? input.lines.slice(0, -1) : input.lines;
     const items = itemsSinceSnapshot(texts);
     for (const item of items) {
@@ -345,5 +336,5 @@ const tableOf = (snapshot: CallSnapshot, life: number): CallTable => ({
   pending: new Map(snapshot.pending.map((entry) => [entry.mark, entry])),
 });
 
-export const recover = (input: RecoveryInput, options: RecoveryOptions): Recovery =>
+export const recover = (input: JournalContents, options: RecoveryOptions): Recovery =>
   new Fold(options).recover(input);

@@ -10,7 +10,7 @@
 import { check } from '../../../records/assert.ts';
 import { successor } from '../sequence.ts';
 import { liveSession, applyAndCollect } from './state.ts';
-import type { ReplierRules, ReplierState, Run } from './state.ts';
+import type { ReplierState, Run } from './state.ts';
 import type { Change, SessionEntry, SessionRecord } from './table.ts';
 
 /** A session grows by a fifth, and at least by one slot. */
@@ -54,12 +54,7 @@ const withTarget = (record: SessionRecord, target: number): SessionRecord => ({
  * The changes to a session after one of its requests has executed: an acknowledged limit, or else
  * growth.
  */
-export const afterUse = (
-  state: ReplierState,
-  rules: ReplierRules,
-  entry: SessionEntry,
-  run: Run,
-): Change[] => {
+export const afterUse = (state: ReplierState, entry: SessionEntry, run: Run): Change[] => {
   const { record } = entry;
   const isCurrent = run.acknowledgedGeneration === record.resizeGeneration;
   const isUnseen = record.acknowledgedGeneration !== record.resizeGeneration;
@@ -80,7 +75,7 @@ export const afterUse = (
   const ceiling = liveSession(state, record.session).growthCeiling;
   const wanted = Math.min(record.limits.slots - 1, ceiling) - record.targetHighest;
   if (!isFull || wanted <= 0) return [];
-  const room = rules.slotBudget - slotsInUse(state);
+  const room = state.rules.slotBudget - slotsInUse(state);
   const step = Math.max(1, Math.floor((record.targetHighest + 1) / GROWTH_SHARE));
   const added = Math.min(wanted, room, step);
   if (added <= 0) return [];
@@ -92,7 +87,6 @@ export const afterUse = (
  */
 export const setTarget = (
   state: ReplierState,
-  rules: ReplierRules,
   session: string,
   target: number,
 ): readonly Change[] => {
@@ -101,19 +95,15 @@ export const setTarget = (
   const bounded = Math.max(0, Math.min(Math.floor(target), record.limits.slots - 1));
   liveSession(state, session).growthCeiling = bounded;
   if (bounded === record.targetHighest) return [];
-  return applyAndCollect(state, rules, [{ kind: 'session', record: withTarget(record, bounded) }]);
+  return applyAndCollect(state, [{ kind: 'session', record: withTarget(record, bounded) }]);
 };
 
 /** Lowers the enforced highest slot to the target, for a requester that does not comply. */
-export const enforce = (
-  state: ReplierState,
-  rules: ReplierRules,
-  session: string,
-): readonly Change[] => {
+export const enforce = (state: ReplierState, session: string): readonly Change[] => {
   const record = state.table.sessions.get(session)?.record;
   if (record === undefined || record.enforcedHighest === record.targetHighest) return [];
   const lowered = { ...record, enforcedHighest: record.targetHighest };
-  return applyAndCollect(state, rules, [{ kind: 'session', record: lowered }]);
+  return applyAndCollect(state, [{ kind: 'session', record: lowered }]);
 };
 
 /**
@@ -122,17 +112,16 @@ export const enforce = (
  */
 export const grantSlots = (
   state: ReplierState,
-  rules: ReplierRules,
   wanted: number,
   leaving: readonly string[],
 ): { readonly count: number; readonly changes: readonly Change[] } => {
   check(wanted >= 1, 'a session has at least one slot');
-  const free = rules.slotBudget - slotsInUse(state, leaving);
+  const free = state.rules.slotBudget - slotsInUse(state, leaving);
   if (free >= wanted) return { count: wanted, changes: [] };
   const others = [...state.table.sessions.values()].filter(
     ({ record }) => !leaving.includes(record.session),
   );
-  const share = Math.max(1, Math.floor(rules.slotBudget / (others.length + 1)));
+  const share = Math.max(1, Math.floor(state.rules.slotBudget / (others.length + 1)));
   const changes = others.flatMap(({ record }): Change[] =>
     record.targetHighest + 1 > share
       ? [{ kind: 'session', record: withTarget(record, share - 1) }]

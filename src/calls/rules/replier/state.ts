@@ -2,26 +2,34 @@
  * The replier's state, and the types that admission, execution, control steps, leases and resizing
  * share.
  *
- * One replier owns a state, and the functions of replier.ts modify it in place. They are
- * deterministic: time, randomness and the results of procedures are arguments.
+ * One replier owns a state, and the functions of this folder modify it in place. They are
+ * deterministic: time, randomness and the results of procedures are arguments. Their driver is
+ * calls/replier.ts, and must follow these rules:
+ *
+ * - Publish an answer only when its changes and those of all earlier answers are durable, in order.
+ *   Even an answer without changes may replay what an earlier one has just decided.
+ * - Commit the changes of one answer atomically. If that fails, discard the state and recover it
+ *   from the journal.
+ * - Apply `marked` effects (`table.pending`) after their commit and before their answer.
  */
-import type { CallStep, OpenedCall, Principal, Reply, ReplyBody, StepResult } from '../envelope.ts';
+import type {
+  CallStep,
+  OpenedCall,
+  Principal,
+  Reply,
+  ReplyBody,
+  StepResult,
+  Place,
+} from '../envelope.ts';
 import type { SlotRecord } from './judge.ts';
 import type { Mark, Procedure } from '../procedure.ts';
-import type { AuthStatus } from '../status.ts';
 import { applyChange, type CallTable, type Change, type Reducer } from './table.ts';
+import type { Authenticated } from '../authentication.ts';
 
 /** The parts of a procedure that admission needs. */
 export type ProcedureShape = Pick<Procedure, 'effect' | 'checkArguments' | 'resultBytesMin'>;
 
-export type Authentication =
-  | { readonly ok: true; readonly principal: Principal }
-  | { readonly ok: false; readonly status: AuthStatus };
-
-export interface ReplierRules {
-  /** The epoch of the job. */
-  readonly epoch: string;
-  readonly endpoint: string;
+export interface ReplierLimits {
   /**
    * This and the next limits cap what a session may negotiate. A request above requestBytesMax is
    * never read.
@@ -39,13 +47,19 @@ export interface ReplierRules {
   readonly leaseMs: number;
   /** Extra time after a lease expires, before the client is removed. */
   readonly graceMs: number;
+  readonly afterRestart: 'reanimate' | 'dead';
+}
+
+export interface ReplierRules extends ReplierLimits {
+  /** The epoch of the job. */
+  readonly epoch: string;
+  readonly endpoint: string;
   /** Whether there is a journal, so that sessions can be persistent. */
   readonly persistent: boolean;
-  readonly afterRestart: 'reanimate' | 'dead';
   readonly shape: (procedure: string) => ProcedureShape | null;
   readonly reduce: Reducer;
   /** Authenticates a call from the mailbox of `from`. */
-  readonly authenticate: (call: OpenedCall, from: string) => Authentication;
+  readonly authenticate: (call: OpenedCall, from: string) => Authenticated;
   /** Returns 16 random hex digits. */
   readonly random: () => string;
 }
@@ -75,6 +89,7 @@ export interface LiveSession {
 }
 
 export interface ReplierState {
+  readonly rules: ReplierRules;
   readonly table: CallTable;
   /** The time of each client's last lease renewal, on this process's monotonic clock. */
   readonly leases: Map<string, number>;
@@ -86,26 +101,25 @@ export interface ReplierState {
   isDelaying: boolean;
 }
 
-/** A request that is executing, either in a slot or as an opening. */
-export interface Run {
+/** The call that an answer is for. */
+export interface Addressee {
   readonly from: string;
   /** The call's mail name. */
   readonly name: string;
   readonly xid: number;
-  readonly principal: Principal;
   readonly workDigest: string;
+}
+
+/** A request that is executing, either in a slot or as an opening. */
+export interface Run extends Addressee {
+  readonly principal: Principal;
   /** Null for an opening. */
-  readonly place: {
-    readonly session: string;
-    readonly slot: number;
-    readonly sequence: number;
-  } | null;
+  readonly place: Place | null;
   readonly highest: number;
   readonly cacheThis: boolean;
   readonly acknowledgedGeneration: number;
   /** The steps without the header. */
   readonly steps: readonly CallStep[];
-  readonly persistent: boolean;
   readonly results: StepResult[];
   /** The changes so far. They are already applied to the table, and are committed with the slot. */
   readonly changes: Change[];
@@ -176,7 +190,8 @@ export interface StepToRun {
   readonly mark: Mark;
 }
 
-export const newReplierState = (table: CallTable): ReplierState => ({
+export const newReplierState = (table: CallTable, rules: ReplierRules): ReplierState => ({
+  rules,
   table,
   leases: new Map(),
   live: new Map(),
@@ -215,11 +230,12 @@ export const liveSession = (state: ReplierState, session: string): LiveSession =
  */
 export const applyAndCollect = (
   state: ReplierState,
-  rules: ReplierRules,
   changes: readonly Change[],
 ): readonly Change[] => {
-  const durable = rules.persistent ? changes.filter((change) => isDurable(state, change)) : [];
-  for (const change of changes) applyChange(state.table, change, rules.reduce);
+  const durable = state.rules.persistent
+    ? changes.filter((change) => isDurable(state, change))
+    : [];
+  for (const change of changes) applyChange(state.table, change, state.rules.reduce);
   return durable;
 };
 

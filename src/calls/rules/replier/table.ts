@@ -2,7 +2,7 @@
  * The replier's table of clients, sessions and slots, and the changes that modify it.
  *
  * The table is the last snapshot plus all later commits. A request's changes share one commit, so
- * its sequence id, effect and reply become durable together or not at all. replier.ts decides which
+ * its sequence id, effect and reply become durable together or not at all. execution.ts decides which
  * changes a request makes, and calls/journal.ts stores them.
  *
  * One replier owns a table and modifies it in place, because a copy per call would be too slow.

@@ -201,21 +201,20 @@ const matchSlot = (
 ): Match => {
   const place = { session: session.id, slot: index, sequence: out.sequence };
   const match = matchAnswer(reply, place, out.sent);
-  if (match.kind === 'fits' || out.original === null) return match;
+  if (match === 'fits' || out.original === null) return match;
   // During a probe, the answer to the original call may still arrive.
   const former = matchAnswer(reply, place, out.original.sent);
-  if (former.kind !== 'fits') return match;
-  return reply.header?.status === STATUS.OK
-    ? former
-    : { kind: 'ignored', reason: 'the refusal that is being probed' };
+  if (former !== 'fits') return match;
+  // Anything but success is the refusal that is being probed.
+  return reply.header?.status === STATUS.OK ? former : 'ignored';
 };
 
 const takeSlot = (work: Transition, index: number, out: Outstanding, reply: OpenedReply): void => {
   const { session } = work.state;
   if (session === null) return;
   const match = matchSlot(session, index, out, reply);
-  if (match.kind === 'ignored') return work.count('ignored');
-  if (match.kind === 'other-call') {
+  if (match === 'ignored') return work.count('ignored');
+  if (match === 'other-call') {
     work.count('ignored');
     work.count('flagged');
     return drain(work, 'an answer to another call has this sequence id');
@@ -239,10 +238,10 @@ export const takeMail = (work: Transition, name: string, text: string): void => 
   const index = session?.slots.findIndex(({ out }) => out?.name === name) ?? -1;
   const out = session?.slots[index]?.out ?? null;
   if (out === null && opening?.name !== name) return work.count('ignored');
-  const opened = openAnswer(work.config, text);
-  if (!('reply' in opened)) return work.count('ignored');
-  if (out !== null) return takeSlot(work, index, out, opened.reply);
+  const reply = openAnswer(work.config, text);
+  if (reply === null) return work.count('ignored');
+  if (out !== null) return takeSlot(work, index, out, reply);
   if (opening === null) return;
-  if (opened.reply.life > work.state.life) work.set({ life: opened.reply.life });
-  takeOpening(work, opening, opened.reply);
+  if (reply.life > work.state.life) work.set({ life: reply.life });
+  takeOpening(work, opening, reply);
 };

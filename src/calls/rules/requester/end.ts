@@ -24,12 +24,7 @@ export const drain = (work: Transition, reason: string): void => {
  * `unknown`.
  */
 const dropSession = (work: Transition, session: Session, text: string): void => {
-  if (work.config.durable)
-    work.effects.push({
-      kind: 'record',
-      line: sessionLine(work.config, work.state, true),
-      first: true,
-    });
+  work.record(() => sessionLine(work.config, work.state, true));
   const again: PendingCall[] = [];
   for (const [index, { out }] of session.slots.entries()) {
     if (out === null) continue;

@@ -19,8 +19,7 @@ import {
 } from '../../../records/generated/result-create-session.ts';
 import { isResultExchangeId } from '../../../records/generated/result-exchange-id.ts';
 import { sessionLine } from './outbox.ts';
-import { settleUnexecuted, headerText, rpcRefusal } from './transition.ts';
-import type { Transition } from './transition.ts';
+import { settleUnexecuted, headerText, rpcRefusal, type Transition } from './transition.ts';
 import type { Opening, Session } from './state.ts';
 import { SEQUENCE_BEFORE_FIRST, successor } from '../sequence.ts';
 import { STATUS, statusName } from '../status.ts';
@@ -112,14 +111,7 @@ const backOffOpening = (work: Transition, opening: Opening): void => {
   work.set({ opening: { ...opening, isBackingOff: true, retryAt, retries: opening.retries + 1 } });
 };
 
-const takeDestroyed = (work: Transition, opening: Opening, status: number): void => {
-  if (status === STATUS.DELAY) return backOffOpening(work, opening);
-  // Any other status will do, because the session is never used again.
-  endOpening(work);
-};
-
 const takeExchanged = (work: Transition, status: number, result: unknown): void => {
-  endOpening(work);
   if (status === STATUS.OK && isResultExchangeId(result)) {
     const { clientId, sequence, confirmed } = result;
     // The client is already confirmed, but its sequence id is unknown here, so start a new client.
@@ -167,19 +159,12 @@ const startSession = (work: Transition, result: ResultCreateSession): void => {
   };
   work.set({ session });
   work.count('sessionsMade');
-  if (work.config.durable)
-    work.effects.push({
-      kind: 'record',
-      line: sessionLine(work.config, work.state, false),
-      first: true,
-    });
+  work.record(() => sessionLine(work.config, work.state, false));
 };
 
-const takeCreated = (work: Transition, opening: Opening, status: number, result: unknown): void => {
+const takeCreated = (work: Transition, status: number, result: unknown): void => {
   const { client } = work.state;
   check(client !== null, 'a client that asked for a session');
-  if (status === STATUS.DELAY) return backOffOpening(work, opening);
-  endOpening(work);
   if (status === STATUS.STALE_CLIENTID) {
     work.set({ client: null });
     return noteAttempt(work, statusName(status), headerText(status));
@@ -206,23 +191,17 @@ const takeRefused = (work: Transition, opening: Opening, name: string): void => 
 
 /** Handles an answer that has the name of the outstanding opening. */
 export const takeOpening = (work: Transition, opening: Opening, reply: OpenedReply): void => {
-  const match = matchAnswer(reply, null, opening.sent);
-  if (match.kind !== 'fits') return work.count('ignored');
+  if (matchAnswer(reply, null, opening.sent) !== 'fits') return work.count('ignored');
   const refusal = rpcRefusal(reply);
   if (refusal !== '') return takeRefused(work, opening, refusal);
   const body = bodyFor(reply, [{ step: opening.step, arguments: {} }]);
   const result = body?.results[0];
   if (body === null || result === undefined) return work.count('ignored');
-  switch (opening.step) {
-    case 'exchange-id':
-      return result.status === STATUS.DELAY
-        ? backOffOpening(work, opening)
-        : takeExchanged(work, result.status, result.result);
-    case 'create-session':
-      return takeCreated(work, opening, result.status, result.result);
-    case 'destroy-session':
-      return takeDestroyed(work, opening, result.status);
-  }
+  if (result.status === STATUS.DELAY) return backOffOpening(work, opening);
+  endOpening(work);
+  // For destroy-session any other status will do, because the session is never used again.
+  if (opening.step === 'exchange-id') takeExchanged(work, result.status, result.result);
+  else if (opening.step === 'create-session') takeCreated(work, result.status, result.result);
 };
 
 /** Retries the outstanding opening. */

@@ -4,33 +4,26 @@
  * slot and sequence id alone, could deliver one call's answer to another.
  */
 import { ACCEPT, STATUS } from '../status.ts';
-import { openReply, type CallStep, type OpenedReply, type ReplyBody } from '../envelope.ts';
+import {
+  openReply,
+  type CallStep,
+  type OpenedReply,
+  type ReplyBody,
+  type Place,
+} from '../envelope.ts';
 import { isReplyBody } from '../../../records/generated/reply-body.ts';
 import type { RequesterConfig, Sent } from './state.ts';
 
-export type Match =
-  | { readonly kind: 'fits'; readonly reply: OpenedReply }
-  /**
-   * The session, slot and sequence id match, but the answer is for another call that used them too.
-   */
-  | { readonly kind: 'other-call' }
-  | { readonly kind: 'ignored'; readonly reason: string };
+/** 'other-call': the session, slot and sequence id match, but another call has used them too. */
+export type Match = 'fits' | 'other-call' | 'ignored';
 
-const ignored = (reason: string): Match => ({ kind: 'ignored', reason });
-
-/** Opens an answer and checks its epoch, endpoints and verifier. */
-export const openAnswer = (
-  config: RequesterConfig,
-  text: string,
-): { readonly reply: OpenedReply } | { readonly reason: string } => {
+/** Opens an answer. Returns null unless its epoch, endpoints and verifier are the expected ones. */
+export const openAnswer = (config: RequesterConfig, text: string): OpenedReply | null => {
   const opened = openReply(text);
-  if (!opened.ok) return { reason: opened.reason };
-  const reply = opened.value;
-  if (reply.epoch !== config.epoch) return { reason: 'another epoch' };
-  if (reply.from !== config.peer || reply.to !== config.endpoint)
-    return { reason: 'other endpoints' };
-  if (!config.isAuthentic(reply)) return { reason: 'the verifier does not fit' };
-  return { reply };
+  if (!opened.ok) return null;
+  const { epoch, from, to } = opened.value;
+  const isOurs = epoch === config.epoch && from === config.peer && to === config.endpoint;
+  return isOurs && config.isAuthentic(opened.value) ? opened.value : null;
 };
 
 const isOf = (reply: OpenedReply, sent: Sent): boolean =>
@@ -47,30 +40,21 @@ const isRpcRefusal = (reply: OpenedReply): boolean =>
 const isUnread = (reply: OpenedReply): boolean =>
   reply.header?.status === STATUS.REQ_TOO_BIG && reply.workDigest === '';
 
-export interface Place {
-  readonly session: string;
-  readonly slot: number;
-  readonly sequence: number;
-}
-
 export const matchAnswer = (reply: OpenedReply, place: Place | null, sent: Sent): Match => {
   if (isRpcRefusal(reply)) {
     const fits = reply.xid === sent.xid && ['', sent.workDigest].includes(reply.workDigest);
-    return fits ? { kind: 'fits', reply } : ignored('another xid or work');
+    return fits ? 'fits' : 'ignored';
   }
   const { header } = reply;
-  if (place === null) {
-    if (header !== null) return ignored('a header that was not asked for');
-    return isOf(reply, sent) ? { kind: 'fits', reply } : ignored('another xid or work');
-  }
-  if (header === null) return ignored('no header');
+  if (place === null) return header === null && isOf(reply, sent) ? 'fits' : 'ignored';
+  if (header === null) return 'ignored';
   if (
     header.session !== place.session ||
     header.slot !== place.slot ||
     header.sequence !== place.sequence
   )
-    return ignored('another session, slot or sequence');
-  return isOf(reply, sent) || isUnread(reply) ? { kind: 'fits', reply } : { kind: 'other-call' };
+    return 'ignored';
+  return isOf(reply, sent) || isUnread(reply) ? 'fits' : 'other-call';
 };
 
 /** Returns the reply's body if it is a valid outcome of these steps, otherwise null. */

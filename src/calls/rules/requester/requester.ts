@@ -50,22 +50,8 @@ const enqueueCall = (work: Transition, event: Extract<RequesterEvent, { kind: 'c
   if (work.state.closed)
     return work.settle(event, refusedCall('CLOSED', 'this requester is closed'));
   const { id, steps, guarded, cacheThis, deadlineAt } = event;
-  enqueue(
-    work,
-    [
-      {
-        id,
-        steps,
-        results: [],
-        guarded,
-        cacheThis,
-        deadlineAt,
-        notBefore: 0,
-        mayHaveRun: false,
-      },
-    ],
-    false,
-  );
+  const call = { id, steps, guarded, cacheThis, deadlineAt };
+  enqueue(work, [{ ...call, results: [], notBefore: 0, mayHaveRun: false }], false);
 };
 
 /** Ends a call whose caller has cancelled it or reached its deadline. */

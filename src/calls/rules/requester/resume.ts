@@ -5,20 +5,17 @@
  * until the peer has accepted a header, because the session may be gone. Without an outbox, the
  * requester uses a new verifier and session, and never guesses an old sequence id.
  */
-import type { RecoveredOutbox } from './outbox.ts';
+import type { RecoveredOutbox, RecoveredCall } from './outbox.ts';
 import {
   initialRequester,
   type Outstanding,
   type RequesterState,
   type Session,
   type PendingCall,
+  type RequesterDraw,
 } from './state.ts';
-import { mailNameText } from '../envelope.ts';
-import type { CallStep } from '../envelope.ts';
+import { mailNameText, type CallStep } from '../envelope.ts';
 import { successor } from '../sequence.ts';
-
-/** The random values that a new life needs. */
-export type RequesterDraw = Parameters<typeof initialRequester>[0];
 
 /** An unanswered call of an earlier life. Its outcome is settled under `id`, which is negative. */
 export interface ResumedCall {
@@ -45,7 +42,7 @@ const pendingCallOf = (id: number, steps: readonly CallStep[]): PendingCall | nu
 
 const outstandingOf = (
   session: string,
-  { slot, sequence, text, call }: Extract<RecoveredOutbox, { kind: 'session' }>['out'][number],
+  { slot, sequence, text, call }: RecoveredCall,
 ): Outstanding => ({
   name: mailNameText({ kind: 'slot', session, slot, sequence }),
   text,

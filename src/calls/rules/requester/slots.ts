@@ -9,16 +9,16 @@ import { check } from '../../../records/assert.ts';
 import { mailNameText, type CallStep, type ReplyHeader } from '../envelope.ts';
 import { postedLine, settledLine } from './outbox.ts';
 import { sealSteps, unknownCall, type Transition } from './transition.ts';
-import type { Known, Outstanding, Session, Slot, PendingCall } from './state.ts';
+import type { Known, Outstanding, Session, PendingCall } from './state.ts';
 import { successor } from '../sequence.ts';
 import { STATUS } from '../status.ts';
 
-export const putSlot = (work: Transition, index: number, slot: Slot): void => {
+/** Replaces a slot's request. The slot keeps its sequence id, unless `used` is the next one. */
+const putSlot = (work: Transition, index: number, out: Outstanding | null, used?: number): void => {
   const { session } = work.state;
   check(session !== null, 'a session holds the slot');
-  const slots = session.slots.slice();
-  slots[index] = slot;
-  work.state.session = { ...session, slots };
+  const sequence = used ?? session.slots[index]?.sequence ?? 0;
+  work.state.session = { ...session, slots: session.slots.with(index, { sequence, out }) };
 };
 
 export const highestOut = (session: Session): number =>
@@ -107,10 +107,7 @@ const noteReport = (work: Transition, highest: number): void => {
 const send = (work: Transition, index: number, out: Outstanding): void => {
   const { session } = work.state;
   check(session !== null, 'a session to send in');
-  if (work.config.durable) {
-    const line = postedLine(session.id, index, out.sequence, out.text);
-    work.effects.push({ kind: 'record', line, first: true });
-  }
+  work.record(() => postedLine(session.id, index, out.sequence, out.text));
   work.post(out.name, out.text);
 };
 
@@ -148,7 +145,7 @@ export const sendNew = (work: Transition, index: number, call: PendingCall | nul
     original: null,
     wasProbed: false,
   };
-  putSlot(work, index, { sequence: slot.sequence, out });
+  putSlot(work, index, out);
   noteReport(work, highest);
   send(work, index, out);
   return '';
@@ -160,10 +157,7 @@ export const backOff = (work: Transition, index: number, out: Outstanding): void
   if (out.isBackingOff) return;
   work.withdraw(out.name);
   const retryAt = work.backOff(out.retries);
-  putSlot(work, index, {
-    sequence: work.state.session?.slots[index]?.sequence ?? 0,
-    out: { ...out, isBackingOff: true, retryAt, retries: out.retries + 1 },
-  });
+  putSlot(work, index, { ...out, isBackingOff: true, retryAt, retries: out.retries + 1 });
 };
 
 /**
@@ -196,7 +190,7 @@ export const probeSequence = (work: Transition, index: number, out: Outstanding)
     retryAt: work.backOff(0),
     retries: 0,
   };
-  putSlot(work, index, { sequence: session.slots[index]?.sequence ?? 0, out: next });
+  putSlot(work, index, next);
   send(work, index, next);
 };
 
@@ -205,7 +199,7 @@ export const returnToCall = (work: Transition, index: number, out: Outstanding):
   check(out.original !== null, 'the slot is being probed');
   work.withdraw(out.name);
   const next: Outstanding = { ...out, ...out.original, original: null, retryAt: work.backOff(0) };
-  putSlot(work, index, { sequence: work.state.session?.slots[index]?.sequence ?? 0, out: next });
+  putSlot(work, index, next);
   send(work, index, next);
 };
 
@@ -218,7 +212,7 @@ export const sendAgain = (work: Transition, index: number, out: Outstanding): vo
     retryAt: work.backOff(out.retries + 1),
     retries: out.retries + 1,
   };
-  putSlot(work, index, { sequence: work.state.session?.slots[index]?.sequence ?? 0, out: next });
+  putSlot(work, index, next);
   if (out.isBackingOff) send(work, index, next);
   else work.post(out.name, out.text);
 };
@@ -227,13 +221,9 @@ export const sendAgain = (work: Transition, index: number, out: Outstanding): vo
 export const release = (work: Transition, index: number, out: Outstanding, used: boolean): void => {
   const { session } = work.state;
   check(session !== null, 'a session holds the slot');
-  const before = session.slots[index]?.sequence ?? 0;
   work.withdraw(out.name);
-  putSlot(work, index, { sequence: used ? out.sequence : before, out: null });
-  if (work.config.durable) {
-    const line = settledLine(session.id, index, out.sequence, used);
-    work.effects.push({ kind: 'record', line, first: false });
-  }
+  putSlot(work, index, null, used ? out.sequence : undefined);
+  work.record(() => settledLine(session.id, index, out.sequence, used));
 };
 
 export const knownOf = (session: Session, index: number, out: Outstanding): Known => ({
@@ -249,10 +239,7 @@ export const abandon = (work: Transition, index: number, out: Outstanding, text:
   const { session } = work.state;
   if (session === null || out.abandoned || out.call === null) return;
   work.settle(out.call, unknownCall(text, knownOf(session, index, out)));
-  putSlot(work, index, {
-    sequence: session.slots[index]?.sequence ?? 0,
-    out: { ...out, abandoned: true },
-  });
+  putSlot(work, index, { ...out, abandoned: true });
 };
 
 /**

@@ -12,6 +12,7 @@ import type {
   Principal,
   ReplyBody,
   StepResult,
+  Place,
 } from '../envelope.ts';
 import type { SessionLimits } from '../replier/table.ts';
 
@@ -64,10 +65,7 @@ export interface RequesterConfig {
 }
 
 /** What is known about a call whose outcome is `unknown`. */
-export interface Known {
-  readonly session: string;
-  readonly slot: number;
-  readonly sequence: number;
+export interface Known extends Place {
   /** True if the call was certainly executed, but its reply was not cached. */
   readonly executed: boolean;
   /** The results of the steps that are known to have completed. */
@@ -219,29 +217,21 @@ export type RequesterEvent =
   | { readonly kind: 'peer-gone'; readonly text: string }
   | { readonly kind: 'close' };
 
-/**
- * Effects are carried out in order. A line with `first` must be durable before any later `post`.
- */
+/** Effects are carried out in order. A recorded line must be durable before any later `post`. */
 export type RequesterEffect =
   | { readonly kind: 'post'; readonly name: string; readonly text: string }
   | { readonly kind: 'withdraw'; readonly name: string }
-  | { readonly kind: 'record'; readonly line: string; readonly first: boolean }
+  | { readonly kind: 'record'; readonly line: string }
   | { readonly kind: 'settle'; readonly id: number; readonly outcome: CallOutcome };
 
-export const initialRequester = (random: {
-  readonly seed: string;
-  readonly tag: string;
-  readonly verifier: string;
-  readonly xid: number;
-  readonly jitter: number;
-}): RequesterState => ({
-  seed: random.seed,
+/** The random values that a new life needs. */
+export type RequesterDraw = Pick<RequesterState, 'seed' | 'tag' | 'verifier' | 'xid' | 'jitter'>;
+
+export const initialRequester = (random: RequesterDraw): RequesterState => ({
+  ...random,
   draws: 0,
   jitter: random.jitter === 0 ? 1 : random.jitter,
-  tag: random.tag,
   openings: 0,
-  xid: random.xid,
-  verifier: random.verifier,
   client: null,
   session: null,
   opening: null,

@@ -56,6 +56,11 @@ export class Transition {
     this.effects.push({ kind: 'withdraw', name });
   }
 
+  /** Adds a line to the outbox. Without an outbox, the line is not built. */
+  record(line: () => string): void {
+    if (this.config.durable) this.effects.push({ kind: 'record', line: line() });
+  }
+
   settle(call: Pick<PendingCall, 'id'>, outcome: CallOutcome): void {
     this.effects.push({ kind: 'settle', id: call.id, outcome });
   }
