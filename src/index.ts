@@ -30,14 +30,9 @@ export {
   type MemberOptions,
   type NewInput,
   type ServedProcedure,
-  type Settlement,
 } from './agent/cluster.ts';
-export {
-  type WaitOptions,
-  Communicator,
-  type MessageFilter,
-  type ReceivedMessage,
-} from './agent/communicator.ts';
+export { Communicator, type MessageFilter, type ReceivedMessage } from './agent/communicator.ts';
+export type { WaitOptions } from './agent/group.ts';
 export type { CompletionOptions, Item } from './agent/item.ts';
 export type {
   GivenControl as MasterControl,
@@ -56,6 +51,7 @@ export type {
 export type { Procedure, ProcedureOutcome } from './calls/rules/procedure.ts';
 export type { ProcedureSpec } from './calls/procedures.ts';
 export type { MasterEvent, MasterOutcome, QuiescenceProof, RunSummary } from './members/events.ts';
+export type { Settlement } from './ports/workers.ts';
 export type { MasterPorts } from './ports/master.ts';
 export { qualificationOf, qualificationText, type Qualification } from './text/qualification.ts';
 export { reportOf, type Report } from './text/report.ts';

@@ -20,7 +20,7 @@ import type { MasterControl } from '../master/membership.ts';
 import type { MasterEvent, MasterOutcome } from '../members/events.ts';
 import { answerOf, messageOfEvent } from './events.ts';
 import { Exchanges } from './exchanges.ts';
-import { GroupOperation, type FailureReason, type GroupOptions } from './group.ts';
+import { GroupOperation, type FailureReason, type WaitOptions } from './group.ts';
 import { Inbox } from './inbox.ts';
 import {
   AGENT_VERSION,
@@ -32,6 +32,7 @@ import {
 } from './messages.ts';
 import { ClientPool } from './pool.ts';
 import { Served } from './served.ts';
+import { deferred } from '../ports/queues.ts';
 
 export interface AgentWorld {
   readonly clock: Clock;
@@ -51,11 +52,12 @@ export interface AgentWorld {
 }
 
 type Request<T extends AgentRequest['type']> = Extract<AgentRequest, { type: T }>;
+type OpenRequest = Request<'publish' | 'call' | 'exchange' | 'send' | 'receive'>;
 
 const usage = (text: string): FlockstepError => new FlockstepError('E_USAGE', text);
 
-const groupOptions = (signal: AbortSignal, deadlineMs: number | undefined): GroupOptions =>
-  deadlineMs === undefined ? { signal } : { signal, deadlineMs };
+const bytesOf = (text = '', base64?: string): Buffer =>
+  base64 === undefined ? Buffer.from(text, 'utf8') : Buffer.from(base64, 'base64');
 
 export class Agent {
   /** Resolves to the exit status once `ended` has been sent. */
@@ -71,14 +73,14 @@ export class Agent {
   private readonly now = new AbortController();
   private readonly openRequests = new Map<number, AbortController>();
   private calls: Calls | null = null;
-  /** Resolvers of the requests that wait for the next view's `Calls`. */
-  private readonly awaitingCalls = new Set<() => void>();
+  /** Resolves when the next view's `Calls` is there. */
+  private nextCalls = deferred();
   private state: 'new' | 'greeted' | 'running' | 'ended' = 'new';
   private line = 0;
   private badLines = 0;
   private failed = false;
   private group = { view: 0, rank: 0, size: 1 };
-  private resolveEnded = (_exitCode: number): void => {};
+  private readonly ending = deferred<number>();
   private onRoom = (): void => {};
 
   constructor(world: AgentWorld) {
@@ -88,9 +90,7 @@ export class Agent {
     this.served = new Served(send);
     this.exchanges = new Exchanges(clock);
     this.inbox = new Inbox(clock);
-    this.ended = new Promise((resolve) => {
-      this.resolveEnded = resolve;
-    });
+    this.ended = this.ending.promise;
     forwardAbort(world.leave, this.leaving);
     forwardAbort(world.now, this.now);
   }
@@ -168,7 +168,7 @@ export class Agent {
         return this.world.send({
           type: 'probed',
           id: request.id,
-          message: this.inbox.probe(filterOf(request)),
+          message: this.inbox.probe(request),
         });
       default:
         return this.begin(request);
@@ -215,40 +215,48 @@ export class Agent {
     const { item, token, exitStatus = 0, stdout, stdoutBase64, failed = null } = request;
     if (stdout !== undefined && stdoutBase64 !== undefined)
       throw usage('complete: stdout and stdoutBase64 exclude each other');
-    const bytes =
-      stdoutBase64 === undefined
-        ? Buffer.from(stdout ?? '', 'utf8')
-        : Buffer.from(stdoutBase64, 'base64');
+    const bytes = bytesOf(stdout, stdoutBase64);
     this.pool.complete(item, token, { exitStatus, stdout: bytes, failed });
   }
 
   // --- Requests that are answered asynchronously ---
 
-  private begin(request: Request<'publish' | 'call' | 'exchange' | 'send' | 'receive'>): void {
+  private begin(request: OpenRequest): void {
     const { id } = request;
     if (this.openRequests.has(id)) throw usage(`id ${id} is in use`);
     const ended = new AbortController();
     this.openRequests.set(id, ended);
-    const answer = async (): Promise<AgentMessage> => {
-      switch (request.type) {
-        case 'publish':
-          return this.publish(request);
-        case 'call':
-          return this.call(request, ended.signal);
-        case 'exchange':
-          return this.exchange(request, ended.signal);
-        case 'send':
-          return this.sendMessage(request, ended.signal);
-        case 'receive':
-          return this.receiveMessage(request, ended.signal);
-        default:
-          return assertNever(request, 'request');
-      }
-    };
-    void answer().then(
+    void this.answer(request, ended.signal).then(
       (message) => this.close(id, () => this.world.send(message)),
       (error: unknown) => this.close(id, () => this.refuse(id, error)),
     );
+  }
+
+  private async answer(request: OpenRequest, signal: AbortSignal): Promise<AgentMessage> {
+    if (request.type === 'publish') return this.publish(request);
+    const { id, deadlineMs } = request;
+    const options = { signal, deadlineMs };
+    switch (request.type) {
+      case 'call':
+        return this.call(request, options);
+      case 'exchange': {
+        await this.openCalls(options);
+        const payloads = await this.exchanges.exchange(request.kind, request.payload, options);
+        return { type: 'exchanged', id, payloads } as AgentMessage;
+      }
+      case 'send':
+        await this.openCalls(options);
+        await this.inbox.send(request.to, request.tag, request.data, options);
+        return { type: 'sent', id };
+      case 'receive':
+        return {
+          type: 'received',
+          id,
+          ...(await this.inbox.receive(request, options)),
+        } as AgentMessage;
+      default:
+        return assertNever(request, 'request');
+    }
   }
 
   private close(id: number, sendAnswer: () => void): void {
@@ -262,10 +270,7 @@ export class Agent {
     const given = [content, contentBase64, path].filter((each) => each !== undefined);
     if (given.length !== 1)
       throw usage('publish needs exactly one of content, contentBase64 and path');
-    const bytes =
-      contentBase64 === undefined
-        ? Buffer.from(content ?? '', 'utf8')
-        : Buffer.from(contentBase64, 'base64');
+    const bytes = bytesOf(content, contentBase64);
     await this.openCalls({});
     const brought = await this.pool.bring({
       name,
@@ -275,60 +280,25 @@ export class Agent {
     return { type: 'published', id, item: brought.item, added: brought.kind === 'added' };
   }
 
-  private async call(request: Request<'call'>, signal: AbortSignal): Promise<AgentMessage> {
-    const { id, peer, procedure, arguments: args, deadlineMs, guarded = false } = request;
-    const options = { ...groupOptions(signal, deadlineMs), guarded };
+  private async call(request: Request<'call'>, options: WaitOptions): Promise<AgentMessage> {
+    const { id, peer, procedure, arguments: args, guarded = false } = request;
     let calls: Calls;
     try {
       calls = await this.openCalls(options);
     } catch (error) {
       return answerOf(id, { kind: 'refused', status: 'CLOSED', text: messageOf(error) });
     }
-    return answerOf(id, await calls.call(peer, procedure, args, options));
-  }
-
-  private async exchange(request: Request<'exchange'>, signal: AbortSignal): Promise<AgentMessage> {
-    const { id, kind, payload, deadlineMs } = request;
-    const options = groupOptions(signal, deadlineMs);
-    await this.openCalls(options);
-    const payloads = await this.exchanges.exchange(kind, payload, options);
-    return { type: 'exchanged', id, payloads } as AgentMessage;
-  }
-
-  private async sendMessage(request: Request<'send'>, signal: AbortSignal): Promise<AgentMessage> {
-    const { id, to, tag, data, deadlineMs } = request;
-    const options = groupOptions(signal, deadlineMs);
-    await this.openCalls(options);
-    await this.inbox.send(to, tag, data, options);
-    return { type: 'sent', id };
-  }
-
-  private async receiveMessage(
-    request: Request<'receive'>,
-    signal: AbortSignal,
-  ): Promise<AgentMessage> {
-    const options = groupOptions(signal, request.deadlineMs);
-    const message = await this.inbox.receive(filterOf(request), options);
-    return { type: 'received', id: request.id, ...message } as AgentMessage;
+    return answerOf(id, await calls.call(peer, procedure, args, { ...options, guarded }));
   }
 
   /**
    * Waits for the current view's `Calls`; there is none during a view change. Throws E_EXCHANGE at
    * the deadline.
    */
-  private async openCalls(options: GroupOptions): Promise<Calls> {
-    const { clock } = this.world;
-    const isCurrent = (): boolean => true;
-    const operation = new GroupOperation({
-      what: 'waiting for the view',
-      clock,
-      options,
-      isCurrent,
-    });
-    while (this.calls === null || this.calls.isClosed) {
-      const opened = new Promise<void>((resolve) => this.awaitingCalls.add(resolve));
-      await operation.within(opened);
-    }
+  private async openCalls(options: WaitOptions): Promise<Calls> {
+    const operation = new GroupOperation('waiting for the view', this.world.clock, options);
+    while (this.calls === null || this.calls.isClosed)
+      await operation.within(this.nextCalls.promise);
     return this.calls;
   }
 
@@ -338,8 +308,8 @@ export class Agent {
     this.calls = calls;
     this.exchanges.enter(this.group, calls);
     this.inbox.enter(this.group, calls);
-    for (const wake of this.awaitingCalls) wake();
-    this.awaitingCalls.clear();
+    this.nextCalls.resolve();
+    this.nextCalls = deferred();
     this.world.send({ type: 'open' });
   }
 
@@ -370,7 +340,7 @@ export class Agent {
     const report = this.world.reportOf?.(outcome) ?? null;
     const boundedError = error === null ? null : { ...error, message: boundedText(error.message) };
     this.world.send({ type: 'ended', exitCode, error: boundedError, report } as AgentMessage);
-    this.resolveEnded(exitCode);
+    this.ending.resolve(exitCode);
   }
 
   // --- Refusals ---
@@ -404,14 +374,3 @@ const forwardAbort = (signal: AbortSignal, controller: AbortController): void =>
   if (signal.aborted) controller.abort(signal.reason);
   else signal.addEventListener('abort', () => controller.abort(signal.reason), { once: true });
 };
-
-const filterOf = ({
-  from,
-  tag,
-}: {
-  from?: number;
-  tag?: number;
-}): { from?: number; tag?: number } => ({
-  ...(from === undefined ? {} : { from }),
-  ...(tag === undefined ? {} : { tag }),
-});

@@ -8,31 +8,34 @@
  * watch the item's `signal`.
  */
 import { FlockstepError, knownCode, messageOf } from '../records/errors.ts';
-import type { Settlement } from '../ports/workers.ts';
 import type { CallOptions, CallResult } from '../calls/service.ts';
 import type { AgentChannel, ItemFiles } from './channel.ts';
-import { Communicator, type WaitOptions } from './communicator.ts';
+import { Communicator } from './communicator.ts';
 import type { AgentMessage } from './messages.ts';
 import { Item } from './item.ts';
 import { Lines, askOrAbort, agentEndedError, type AgentMessageOf } from './lines.ts';
+import type { WaitOptions } from './group.ts';
+import { deferred, type Deferred } from '../ports/queues.ts';
+
+const EVENTS = [
+  'waiting',
+  'joined',
+  'view',
+  'qualified',
+  'renewed',
+  'revoked',
+  'settled',
+  'stopping',
+  'notice',
+  'progress',
+  'ended',
+] as const;
 
 /**
  * The agent's messages that are not answers to requests. Their fields are in
  * schemas/agent-message.json.
  */
-export type ClusterEvent = AgentMessageOf<
-  | 'waiting'
-  | 'joined'
-  | 'view'
-  | 'qualified'
-  | 'renewed'
-  | 'revoked'
-  | 'settled'
-  | 'stopping'
-  | 'notice'
-  | 'progress'
-  | 'ended'
->;
+export type ClusterEvent = AgentMessageOf<(typeof EVENTS)[number]>;
 
 /** A procedure that this member serves to other members. */
 export interface ServedProcedure {
@@ -61,11 +64,6 @@ export type NewInput = { readonly name?: string | null } & (
   { readonly content: string | Uint8Array } | { readonly path: string }
 );
 
-interface Claimant {
-  readonly resolve: (item: Item | null) => void;
-  readonly reject: (error: Error) => void;
-}
-
 export class Cluster {
   rank = 0;
   size = 1;
@@ -79,33 +77,22 @@ export class Cluster {
   private readonly lines: Lines;
   private readonly files: ItemFiles;
   private readonly options: MemberOptions;
-  private readonly claimants: Claimant[] = [];
+  private readonly claimants: Deferred<Item | null>[] = [];
   private readonly items = new Map<string, Item>();
   private readonly listeners = new Set<(event: ClusterEvent) => void>();
   /** Number of claims that were sent to the agent and whose callers have since aborted. */
   private spareClaims = 0;
   private end: ClusterEnd | null = null;
   private failure: FlockstepError | null = null;
-  private readonly gone: Promise<void>;
-  private resolveGone = (): void => {};
-  private resolveOpen = (): void => {};
-  private rejectOpen = (_error: Error): void => {};
-  private resolveEnded = (_end: ClusterEnd): void => {};
-  private rejectEnded = (_error: Error): void => {};
+  private readonly opened = deferred();
+  private readonly ending = deferred<ClusterEnd>();
+  private readonly gone = deferred();
 
   private constructor(channel: AgentChannel, files: ItemFiles, options: MemberOptions) {
     this.files = files;
     this.options = options;
     if (options.onEvent !== undefined) this.listeners.add(options.onEvent);
-    this.ended = new Promise((resolve, reject) => {
-      this.resolveEnded = resolve;
-      this.rejectEnded = reject;
-    });
-    this.gone = new Promise((resolve) => {
-      this.resolveGone = resolve;
-    });
-    // Awaiting `ended` is optional, so its rejection must not count as unhandled.
-    this.ended.catch(() => undefined);
+    this.ended = this.ending.promise;
     this.lines = new Lines(
       channel,
       (message) => this.receive(message),
@@ -128,7 +115,7 @@ export class Cluster {
       return cluster;
     } catch (error) {
       cluster.lines.close();
-      await cluster.gone;
+      await cluster.gone.promise;
       throw error;
     }
   }
@@ -139,27 +126,23 @@ export class Cluster {
   async claim({ signal }: { readonly signal?: AbortSignal } = {}): Promise<Item | null> {
     signal?.throwIfAborted();
     if (this.end !== null || this.failure !== null) return this.claimAfterEnd();
-    let abandon = (): void => {};
+    const claimant = deferred<Item | null>();
+    const withdraw = (error: unknown): void => {
+      const at = this.claimants.indexOf(claimant);
+      if (at >= 0) this.claimants.splice(at, 1);
+      claimant.reject(error);
+    };
+    const abandon = (): void => {
+      if (!this.claimants.includes(claimant)) return;
+      this.spareClaims += 1;
+      withdraw(signal?.reason);
+    };
+    this.claimants.push(claimant);
+    signal?.addEventListener('abort', abandon, { once: true });
     try {
-      return await new Promise<Item | null>((resolve, reject) => {
-        const claimant = { resolve, reject };
-        abandon = () => {
-          const at = this.claimants.indexOf(claimant);
-          if (at < 0) return;
-          this.claimants.splice(at, 1);
-          this.spareClaims += 1;
-          reject(signal?.reason as Error);
-        };
-        this.claimants.push(claimant);
-        signal?.addEventListener('abort', abandon, { once: true });
-        if (this.spareClaims > 0) this.spareClaims -= 1;
-        else
-          this.lines.send({ type: 'claim', count: 1 }, (error) => {
-            const at = this.claimants.indexOf(claimant);
-            if (at >= 0) this.claimants.splice(at, 1);
-            reject(error);
-          });
-      });
+      if (this.spareClaims > 0) this.spareClaims -= 1;
+      else this.lines.send({ type: 'claim', count: 1 }, withdraw);
+      return await claimant.promise;
     } finally {
       signal?.removeEventListener('abort', abandon);
     }
@@ -204,17 +187,16 @@ export class Cluster {
     peer: number | string,
     procedure: string,
     args: object,
-    { signal, deadlineMs, guarded = false }: CallOptions = {},
+    options: CallOptions = {},
   ): Promise<CallResult> {
     const question = {
       type: 'call',
       peer,
       procedure,
       arguments: args as Record<string, unknown>,
-      guarded,
-      ...(deadlineMs === undefined ? {} : { deadlineMs: Math.ceil(deadlineMs) }),
+      guarded: options.guarded ?? false,
     } as const;
-    return resultOf((await this.lines.ask(question, signal)) as AgentMessageOf<'answer'>);
+    return resultOf((await this.lines.ask(question, options)) as AgentMessageOf<'answer'>);
   }
 
   /**
@@ -281,17 +263,13 @@ export class Cluster {
   private async join(): Promise<void> {
     const { procedures = {}, signal } = this.options;
     signal?.throwIfAborted();
-    const open = new Promise<void>((resolve, reject) => {
-      this.resolveOpen = resolve;
-      this.rejectOpen = reject;
-    });
     const abort = (): void => void this.leave().catch(() => undefined);
     signal?.addEventListener('abort', abort, { once: true });
     void this.ended
       .catch(() => undefined)
       .finally(() => signal?.removeEventListener('abort', abort));
     const refused = (error: Error): void => {
-      this.rejectOpen(error);
+      this.opened.reject(error);
       this.lines.close();
     };
     this.lines.greet();
@@ -301,18 +279,12 @@ export class Cluster {
         refused,
       );
     this.lines.send({ type: 'join' }, refused);
-    await open;
+    await this.opened.promise;
   }
 
   private async exchangeOf<T>(kind: string, value: unknown, options: WaitOptions): Promise<T[]> {
-    const { signal, deadlineMs } = options;
-    const question = {
-      type: 'exchange',
-      kind,
-      payload: (value ?? null) as Record<string, unknown>,
-      ...(deadlineMs === undefined ? {} : { deadlineMs: Math.ceil(deadlineMs) }),
-    } as const;
-    const answer = await askOrAbort(this.lines, question, signal);
+    const payload = (value ?? null) as Record<string, unknown>;
+    const answer = await askOrAbort(this.lines, { type: 'exchange', kind, payload }, options);
     return (answer as AgentMessageOf<'exchanged'>).payloads as T[];
   }
 
@@ -335,7 +307,7 @@ export class Cluster {
       case 'request':
         return void this.serve(message);
       case 'open':
-        return this.resolveOpen();
+        return this.opened.resolve();
       case 'joined':
       case 'view':
         this.rank = message.rank;
@@ -384,17 +356,17 @@ export class Cluster {
 
   private finish({ exitCode, error }: AgentMessageOf<'ended'>): void {
     this.end = { exitCode, error };
-    this.rejectOpen(
+    this.opened.reject(
       new FlockstepError(
         knownCode(error?.code ?? 'E_INTERRUPTED'),
         error?.message ?? 'it has ended',
       ),
     );
     for (const { resolve, reject } of this.claimants.splice(0))
-      this.claimAfterEnd().then(resolve, (cause: unknown) => reject(cause as Error));
+      this.claimAfterEnd().then(resolve, reject);
     for (const item of this.items.values()) item.revoke('the member has ended');
     this.items.clear();
-    this.resolveEnded(this.end);
+    this.ending.resolve(this.end);
     this.lines.close();
   }
 
@@ -410,33 +382,20 @@ export class Cluster {
   }
 
   private channelEnded(why: string): void {
-    this.resolveGone();
+    this.gone.resolve();
     if (this.end !== null) return;
     const error = agentEndedError(why);
     this.failure = error;
-    this.rejectOpen(error);
+    this.opened.reject(error);
     for (const { reject } of this.claimants.splice(0)) reject(error);
     for (const item of this.items.values()) item.revoke(why);
     this.items.clear();
-    this.rejectEnded(error);
+    this.ending.reject(error);
   }
 }
 
-const EVENTS: ReadonlySet<AgentMessage['type']> = new Set<ClusterEvent['type']>([
-  'waiting',
-  'joined',
-  'view',
-  'qualified',
-  'renewed',
-  'revoked',
-  'settled',
-  'stopping',
-  'notice',
-  'progress',
-  'ended',
-]);
-
-const isEvent = (message: AgentMessage): message is ClusterEvent => EVENTS.has(message.type);
+const isEvent = (message: AgentMessage): message is ClusterEvent =>
+  EVENTS.some((type) => type === message.type);
 
 const keyOf = ({ item, token }: { item: string; token: number }): string => `${item}.${token}`;
 
@@ -447,5 +406,3 @@ const resultOf = ({ outcome, ok, status, text, result }: AgentMessageOf<'answer'
     ? { kind: 'replied', ok: true, result: result ?? {} }
     : { kind: 'replied', ok: false, status, text, result };
 };
-
-export type { Settlement };

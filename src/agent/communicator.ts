@@ -8,6 +8,7 @@
  */
 import { FlockstepError } from '../records/errors.ts';
 import { askOrAbort, type Lines, type AgentMessageOf } from './lines.ts';
+import type { WaitOptions } from './group.ts';
 
 /** Any JSON value, or a Uint8Array. */
 export type MessageData = unknown;
@@ -59,26 +60,13 @@ export class Communicator {
     this.check();
     if (!Number.isSafeInteger(to) || to < 0 || to >= this.size)
       throw new FlockstepError('E_USAGE', `there is no master ${to} in this view`);
-    const { signal, deadlineMs } = options;
-    const question = {
-      type: 'send',
-      to,
-      tag,
-      data: packed(data),
-      ...(deadlineMs === undefined ? {} : { deadlineMs: Math.ceil(deadlineMs) }),
-    } as const;
-    await askOrAbort(this.lines, question, signal);
+    await askOrAbort(this.lines, { type: 'send', to, tag, data: packed(data) }, options);
   }
 
   async receive(filter: MessageFilter = {}, options: WaitOptions = {}): Promise<ReceivedMessage> {
     this.check();
-    const { signal, deadlineMs } = options;
-    const question = {
-      type: 'receive',
-      ...filterOf(filter),
-      ...(deadlineMs === undefined ? {} : { deadlineMs: Math.ceil(deadlineMs) }),
-    } as const;
-    const answer = (await askOrAbort(this.lines, question, signal)) as AgentMessageOf<'received'>;
+    const question = { type: 'receive', ...filterOf(filter) } as const;
+    const answer = (await askOrAbort(this.lines, question, options)) as AgentMessageOf<'received'>;
     return { from: answer.from, tag: answer.tag, data: unpacked(answer.data as unknown as Packed) };
   }
 
@@ -97,10 +85,4 @@ export class Communicator {
         details: { reason: 'view' },
       });
   }
-}
-
-export interface WaitOptions {
-  readonly signal?: AbortSignal;
-  /** Timeout in milliseconds, counted from the call. */
-  readonly deadlineMs?: number;
 }

@@ -4,23 +4,28 @@ import { assertNever } from '../records/assert.ts';
 import type { CallResult } from '../calls/service.ts';
 import type { MasterEvent } from '../members/events.ts';
 import type { AgentMessage } from './messages.ts';
+import type { AgentMessageOf } from './lines.ts';
 
 export const answerOf = (id: number, result: CallResult): AgentMessage => {
-  const common = { type: 'answer', id, outcome: result.kind } as const;
-  if (result.kind === 'unknown')
-    return { ...common, ok: false, status: '', text: boundedText(result.text), result: null };
-  if (result.kind === 'refused')
-    return {
-      ...common,
-      ok: false,
-      status: result.status,
-      text: boundedText(result.text),
-      result: null,
-    };
-  const text = result.ok ? '' : boundedText(result.text);
-  const status = result.ok ? 'OK' : result.status;
-  return { ...common, ok: result.ok, status, text, result: result.result } as AgentMessage;
+  const answer = { type: 'answer', id, outcome: result.kind } as const;
+  if (result.kind === 'replied' && result.ok)
+    return { ...answer, ok: true, status: 'OK', text: '', result: result.result } as AgentMessage;
+  const status = result.kind === 'unknown' ? '' : result.status;
+  const value = result.kind === 'replied' ? result.result : null;
+  return {
+    ...answer,
+    ok: false,
+    status,
+    text: boundedText(result.text),
+    result: value,
+  } as AgentMessage;
 };
+
+const notice = (kind: AgentMessageOf<'notice'>['kind'], text: string): AgentMessage => ({
+  type: 'notice',
+  kind,
+  text: boundedText(text),
+});
 
 /**
  * Converts a master's event to a message for the client. Returns null for events that clients do
@@ -51,23 +56,14 @@ export const messageOfEvent = (event: MasterEvent): AgentMessage | null => {
     case 'draining':
       return { type: 'stopping', why: boundedText(event.why) };
     case 'refused-input':
-      return {
-        type: 'notice',
-        kind: event.kind,
-        text: boundedText(`${event.name}: ${event.text}`),
-      };
+      return notice(event.kind, `${event.name}: ${event.text}`);
     case 'attempt-failed':
-      return {
-        type: 'notice',
-        kind: event.kind,
-        text: boundedText(`${event.name ?? event.item}: ${event.reason}`),
-      };
+      return notice(event.kind, `${event.name ?? event.item}: ${event.reason}`);
     case 'resting':
-      return {
-        type: 'notice',
-        kind: event.kind,
-        text: boundedText(`${event.failures} items in a row have failed here: ${event.reason}`),
-      };
+      return notice(
+        event.kind,
+        `${event.failures} items in a row have failed here: ${event.reason}`,
+      );
     case 'imported':
     case 'command-changed':
     case 'quiescent':

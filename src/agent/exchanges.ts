@@ -22,7 +22,8 @@ import {
   GROUP_BYTES_MAX,
   boundedBytes,
   groupFailure,
-  type GroupOptions,
+  jsonBytes,
+  type WaitOptions,
   type GroupView,
 } from './group.ts';
 import { rankOfEndpoint } from '../calls/mail.ts';
@@ -52,8 +53,6 @@ type ExchangeReply =
   | { readonly state: 'large'; readonly bytes: readonly number[] }
   | { readonly state: 'waiting' | 'gone' | 'early' }
   | { readonly state: 'mismatch'; readonly text: string };
-
-const bytesOf = (value: unknown): number => Buffer.byteLength(JSON.stringify(value) ?? 'null');
 
 export class Exchanges {
   readonly procedure: ReadingProcedure;
@@ -91,18 +90,19 @@ export class Exchanges {
   }
 
   /** Throws E_EXCHANGE, with `reason` in its details, or E_BUDGET. */
-  async exchange(kind: string, payload: unknown, options: GroupOptions): Promise<unknown[]> {
+  async exchange(kind: string, payload: unknown, options: WaitOptions): Promise<unknown[]> {
     const { calls, group } = this;
     if (calls === null || group === null) throw groupFailure('view', `${kind}: no view yet`);
     boundedBytes(`payload of ${kind}`, payload);
     this.sequence += 1;
     const { sequence } = this;
-    const operation = new GroupOperation({
-      what: `${kind} ${sequence} of view ${group.view}`,
-      clock: this.clock,
+    const isCurrent = (): boolean => this.group?.view === group.view && !calls.isClosed;
+    const operation = new GroupOperation(
+      `${kind} ${sequence} of view ${group.view}`,
+      this.clock,
       options,
-      isCurrent: () => this.group?.view === group.view && !calls.isClosed,
-    });
+      isCurrent,
+    );
     const give = { type: 'give', view: group.view, sequence, kind, payload } as Give;
     for (;;) {
       const reply = (await operation.call(calls, 0, EXCHANGE, give)) as ExchangeReply;
@@ -199,7 +199,7 @@ export class Exchanges {
 
 const replyOf = (round: Round, size: number): ExchangeReply => {
   const payloads = Array.from({ length: size }, (_, rank) => round.payloads.get(rank) ?? null);
-  const bytes = payloads.map(bytesOf);
+  const bytes = payloads.map(jsonBytes);
   const total = bytes.reduce((sum, each) => sum + each + 1, 0);
   return total <= GROUP_BYTES_MAX ? { state: 'done', payloads } : { state: 'large', bytes };
 };

@@ -1,7 +1,7 @@
 /** Limits, errors and deadlines that exchanges and point-to-point messages share. */
 import { FlockstepError, boundedText } from '../records/errors.ts';
 import type { Clock } from '../ports/clock.ts';
-import type { Calls, CallResult } from '../calls/service.ts';
+import type { Calls } from '../calls/service.ts';
 
 /** Limit on the JSON size of one payload or message. */
 export const GROUP_BYTES_MAX = 48 * 1024;
@@ -13,9 +13,10 @@ export interface GroupView {
   readonly size: number;
 }
 
-export interface GroupOptions {
-  readonly deadlineMs?: number;
-  readonly signal?: AbortSignal;
+export interface WaitOptions {
+  readonly signal?: AbortSignal | undefined;
+  /** Timeout in milliseconds, counted from the call. */
+  readonly deadlineMs?: number | undefined;
 }
 
 export type FailureReason = 'deadline' | 'view' | 'cancelled' | 'mismatch' | 'unknown';
@@ -23,9 +24,12 @@ export type FailureReason = 'deadline' | 'view' | 'cancelled' | 'mismatch' | 'un
 export const groupFailure = (reason: FailureReason, text: string): FlockstepError =>
   new FlockstepError('E_EXCHANGE', boundedText(text), { details: { reason } });
 
+export const jsonBytes = (value: unknown): number =>
+  Buffer.byteLength(JSON.stringify(value) ?? 'null');
+
 /** Returns the JSON size of `value`. Throws E_BUDGET if it exceeds the limit. */
 export const boundedBytes = (what: string, value: unknown): number => {
-  const bytes = Buffer.byteLength(JSON.stringify(value) ?? 'null');
+  const bytes = jsonBytes(value);
   if (bytes > GROUP_BYTES_MAX)
     throw new FlockstepError(
       'E_BUDGET',
@@ -37,23 +41,18 @@ export const boundedBytes = (what: string, value: unknown): number => {
 /** Applies one deadline and abort signal to an operation that may take several calls. */
 export class GroupOperation {
   private readonly clock: Clock;
-  private readonly options: GroupOptions;
+  private readonly options: WaitOptions;
   private readonly what: string;
   private readonly untilMs: number;
   private readonly isCurrent: () => boolean;
 
-  constructor(parts: {
-    what: string;
-    clock: Clock;
-    options: GroupOptions;
-    /** Returns false once the view in which the operation began has ended. */
-    isCurrent: () => boolean;
-  }) {
-    this.what = parts.what;
-    this.clock = parts.clock;
-    this.options = parts.options;
-    this.isCurrent = parts.isCurrent;
-    this.untilMs = this.clock.now() + (parts.options.deadlineMs ?? Infinity);
+  /** `isCurrent` returns false once the view in which the operation began has ended. */
+  constructor(what: string, clock: Clock, options: WaitOptions, isCurrent = (): boolean => true) {
+    this.what = what;
+    this.clock = clock;
+    this.options = options;
+    this.isCurrent = isCurrent;
+    this.untilMs = clock.now() + (options.deadlineMs ?? Infinity);
   }
 
   /**
@@ -72,15 +71,13 @@ export class GroupOperation {
   async call(calls: Calls, peer: number, procedure: string, args: object): Promise<object> {
     this.check();
     const { signal } = this.options;
-    const leftMs = this.untilMs - this.clock.now();
-    const result = await calls.call(peer, procedure, args, {
-      guarded: true,
-      ...(signal === undefined ? {} : { signal }),
-      ...(leftMs === Infinity ? {} : { deadlineMs: Math.max(1, leftMs) }),
-    });
+    const deadlineMs = Math.max(1, this.untilMs - this.clock.now());
+    const result = await calls.call(peer, procedure, args, { guarded: true, signal, deadlineMs });
     if (result.kind === 'replied' && result.ok) return result.result;
     this.check();
-    throw groupFailure('unknown', `${this.what}: ${textOf(result)}`);
+    const text =
+      result.kind === 'unknown' ? `no answer (${result.text})` : `${result.status} ${result.text}`;
+    throw groupFailure('unknown', `${this.what}: ${text}`);
   }
 
   /**
@@ -114,13 +111,6 @@ export class GroupOperation {
     return this.clock.sleep(ms, this.options.signal);
   }
 }
-
-const textOf = (result: CallResult): string =>
-  result.kind === 'unknown'
-    ? `no answer (${result.text})`
-    : 'status' in result
-      ? `${result.status} ${result.text}`
-      : '';
 
 /** A condition variable with a timeout, on which a procedure holds a call. */
 export class Condition {

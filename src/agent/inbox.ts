@@ -20,11 +20,12 @@ import {
   GroupOperation,
   boundedBytes,
   groupFailure,
-  type GroupOptions,
+  type WaitOptions,
   type GroupView,
 } from './group.ts';
 import { SerialQueue } from '../ports/queues.ts';
 import { rankOfEndpoint } from '../calls/mail.ts';
+import type { MessageFilter, ReceivedMessage } from './communicator.ts';
 
 export const MESSAGE = 'flockstep.message';
 export const INBOX_MESSAGES_MAX = 1024;
@@ -34,28 +35,16 @@ export const INBOX_BYTES_MAX = 8 * 1024 * 1024;
  */
 const HELD_MS_MAX = 1_000;
 
-export interface Message {
-  readonly from: number;
-  readonly tag: number;
-  readonly data: unknown;
-}
-
-/** An omitted field matches every message. */
-export interface Filter {
-  readonly from?: number;
-  readonly tag?: number;
-}
-
-interface Stored extends Message {
+interface Stored extends ReceivedMessage {
   readonly bytes: number;
 }
 
 interface Receiver {
-  readonly wanted: Filter;
-  readonly take: (message: Message | null) => void;
+  readonly wanted: MessageFilter;
+  readonly take: (message: ReceivedMessage | null) => void;
 }
 
-const matches = (wanted: Filter, message: Message): boolean =>
+const matches = (wanted: MessageFilter, message: ReceivedMessage): boolean =>
   (wanted.from === undefined || wanted.from === message.from) &&
   (wanted.tag === undefined || wanted.tag === message.tag);
 
@@ -106,17 +95,13 @@ export class Inbox {
   }
 
   /** Resolves when the message is in the receiver's inbox. Throws E_EXCHANGE or E_BUDGET. */
-  async send(to: number, tag: number, data: unknown, options: GroupOptions = {}): Promise<void> {
+  async send(to: number, tag: number, data: unknown, options: WaitOptions = {}): Promise<void> {
     const { calls, group } = this;
     if (calls === null || group === null || !(to < group.size))
       throw groupFailure('view', `message to ${to}: there is no such master in this view`);
     boundedBytes('a message', data);
-    const operation = new GroupOperation({
-      what: `message to ${to}`,
-      clock: this.clock,
-      options,
-      isCurrent: () => this.group?.view === group.view && !calls.isClosed,
-    });
+    const isCurrent = (): boolean => this.group?.view === group.view && !calls.isClosed;
+    const operation = new GroupOperation(`message to ${to}`, this.clock, options, isCurrent);
     const sending = this.sends.run(() => {
       operation.check();
       const sequence = (this.lastSent.get(to) ?? 0) + 1;
@@ -129,7 +114,7 @@ export class Inbox {
   }
 
   /** Throws E_EXCHANGE on cancellation, at the deadline or on a view change. */
-  async receive(wanted: Filter, options: GroupOptions = {}): Promise<Message> {
+  async receive(wanted: MessageFilter, options: WaitOptions = {}): Promise<ReceivedMessage> {
     const found = this.stored.find((message) => matches(wanted, message));
     if (found !== undefined) {
       this.remove(found);
@@ -138,7 +123,7 @@ export class Inbox {
     const { signal, deadlineMs } = options;
     const timer = new AbortController();
     let giveUp = (): void => {};
-    const message = await new Promise<Message | null>((resolve) => {
+    const message = await new Promise<ReceivedMessage | null>((resolve) => {
       const receiver = { wanted, take: resolve };
       giveUp = (): void => {
         this.receivers.delete(receiver);
@@ -160,7 +145,7 @@ export class Inbox {
     throw groupFailure('view', 'receive: the view changed');
   }
 
-  probe(wanted: Filter): { from: number; tag: number; bytes: number } | null {
+  probe(wanted: MessageFilter): { from: number; tag: number; bytes: number } | null {
     const found = this.stored.find((message) => matches(wanted, message));
     return found === undefined ? null : { from: found.from, tag: found.tag, bytes: found.bytes };
   }

@@ -8,6 +8,7 @@ import type { Settlement } from '../ports/workers.ts';
 import type { ItemFiles } from './channel.ts';
 import type { Lines, AgentMessageOf } from './lines.ts';
 import type { AgentRequest } from './messages.ts';
+import { deferred, type Deferred } from '../ports/queues.ts';
 
 export interface CompletionOptions {
   /** Stored with the result. */
@@ -29,8 +30,7 @@ export class Item {
   private readonly lines: Lines;
   private readonly files: ItemFiles;
   private readonly revoked = new AbortController();
-  private settled: ((outcome: Settlement) => void) | null = null;
-  private lost: ((error: Error) => void) | null = null;
+  private outcome: Deferred<Settlement> | null = null;
 
   constructor(given: AgentMessageOf<'item'>, parts: { lines: Lines; files: ItemFiles }) {
     this.id = given.item;
@@ -77,14 +77,14 @@ export class Item {
 
   /** Called by `Cluster` when the agent reports the durable outcome. */
   settle(outcome: Settlement): void {
-    this.settled?.(outcome);
+    this.outcome?.resolve(outcome);
   }
 
   /** Called by `Cluster` when the item is revoked or the member ends. */
   revoke(reason: string): void {
     const error = new FlockstepError('E_LEASE', `item ${this.name ?? this.id}: ${reason}`);
     this.revoked.abort(error);
-    this.lost?.(error);
+    this.outcome?.reject(error);
   }
 
   private get lease(): { item: string; token: number } {
@@ -93,18 +93,10 @@ export class Item {
 
   private async finish(request: AgentRequest): Promise<Settlement> {
     this.revoked.signal.throwIfAborted();
-    if (this.settled !== null)
+    if (this.outcome !== null)
       throw new FlockstepError('E_LEASE', `item ${this.name ?? this.id} was ended before`);
-    let forget = (): void => {};
-    try {
-      return await new Promise<Settlement>((resolve, reject) => {
-        this.settled = resolve;
-        this.lost = reject;
-        forget = this.lines.send(request, reject);
-      });
-    } finally {
-      forget();
-      this.lost = null;
-    }
+    this.outcome = deferred();
+    const forget = this.lines.send(request, this.outcome.reject);
+    return this.outcome.promise.finally(forget);
   }
 }

@@ -15,17 +15,14 @@ import {
   type AgentMessage,
   type AgentRequest,
 } from './messages.ts';
+import type { Deferred } from '../ports/queues.ts';
+import type { WaitOptions } from './group.ts';
 
 export type AgentMessageOf<T extends AgentMessage['type']> = Extract<AgentMessage, { type: T }>;
 type WithId = Extract<AgentRequest, { id: number }>;
 type WithoutId<R> = R extends unknown ? Omit<R, 'id'> : never;
 /** A request that expects an answer, before `ask` has assigned its id. */
 export type Question = WithoutId<Exclude<WithId, { type: 'respond' | 'cancel' }>>;
-
-interface Waiting {
-  readonly resolve: (message: AgentMessage) => void;
-  readonly reject: (error: Error) => void;
-}
 
 export const agentEndedError = (why: string): FlockstepError =>
   new FlockstepError('E_CONTROL', `the agent has ended: ${why}`);
@@ -34,7 +31,7 @@ export class Lines {
   private readonly channel: AgentChannel;
   private readonly onMessage: (message: AgentMessage) => void;
   private readonly onEnd: (why: string) => void;
-  private readonly questions = new Map<number, Waiting>();
+  private readonly questions = new Map<number, Omit<Deferred<AgentMessage>, 'promise'>>();
   /** Callbacks by line number, for the `error` message with which the agent rejects a line. */
   private readonly onRefused = new Map<number, (error: Error) => void>();
   private sent = 0;
@@ -87,10 +84,11 @@ export class Lines {
    * Sends a request and awaits its answer. An abort only sends `cancel`: the answer still decides
    * the outcome.
    */
-  async ask(question: Question, signal?: AbortSignal): Promise<AgentMessage> {
+  async ask(question: Question, { signal, deadlineMs }: WaitOptions = {}): Promise<AgentMessage> {
     this.lastId += 1;
     const id = this.lastId;
-    const request = { ...question, id } as AgentRequest;
+    const deadline = deadlineMs === undefined ? {} : { deadlineMs: Math.ceil(deadlineMs) };
+    const request = { ...question, ...deadline, id } as AgentRequest;
     const cancel = (): void => void this.send({ type: 'cancel', id });
     let forget = (): void => {};
     try {
@@ -143,11 +141,12 @@ export class Lines {
 export const askOrAbort = async (
   lines: Lines,
   question: Question,
-  signal: AbortSignal | undefined,
+  options: WaitOptions,
 ): Promise<AgentMessage> => {
+  const { signal } = options;
   signal?.throwIfAborted();
   try {
-    return await lines.ask(question, signal);
+    return await lines.ask(question, options);
   } catch (error) {
     if (isFlockstepError(error) && error.details['reason'] === 'cancelled')
       signal?.throwIfAborted();

@@ -10,6 +10,7 @@ import { CONTROL_STEPS } from '../calls/rules/replier/control-steps.ts';
 import { OWN_PREFIX } from '../calls/procedures.ts';
 import type { CallContext, Procedure, ProcedureOutcome } from '../calls/rules/procedure.ts';
 import type { AgentMessage, AgentRequest } from './messages.ts';
+import { deferred, type Deferred } from '../ports/queues.ts';
 
 export const REQUESTS_MAX = 256;
 const PROCEDURES_MAX = 256;
@@ -17,15 +18,10 @@ const PROCEDURES_MAX = 256;
 type Serve = Extract<AgentRequest, { type: 'serve' }>;
 type Respond = Extract<AgentRequest, { type: 'respond' }>;
 
-interface OpenRequest {
-  readonly resolve: (outcome: ProcedureOutcome) => void;
-  readonly reject: (error: Error) => void;
-}
-
 export class Served {
   readonly procedures: Procedure[] = [];
   private readonly send: (message: AgentMessage) => void;
-  private readonly openRequests = new Map<number, OpenRequest>();
+  private readonly openRequests = new Map<number, Deferred<ProcedureOutcome>>();
   private lastId = 0;
 
   constructor(send: (message: AgentMessage) => void) {
@@ -78,19 +74,13 @@ export class Served {
       return Promise.resolve({ ok: false, text: `${REQUESTS_MAX} requests are open already` });
     this.lastId += 1;
     const id = this.lastId;
-    return new Promise((resolve, reject) => {
-      const stop = (): void => {
-        if (this.openRequests.delete(id)) reject(new Error('its master is leaving'));
-      };
-      const ended = <T>(settle: (value: T) => void) => {
-        return (value: T): void => {
-          signal.removeEventListener('abort', stop);
-          settle(value);
-        };
-      };
-      this.openRequests.set(id, { resolve: ended(resolve), reject: ended(reject) });
-      signal.addEventListener('abort', stop, { once: true });
-      this.send({ type: 'request', id, procedure: name, arguments: args, from } as AgentMessage);
-    });
+    const outcome = deferred<ProcedureOutcome>();
+    const stop = (): void => {
+      if (this.openRequests.delete(id)) outcome.reject(new Error('its master is leaving'));
+    };
+    this.openRequests.set(id, outcome);
+    signal.addEventListener('abort', stop, { once: true });
+    this.send({ type: 'request', id, procedure: name, arguments: args, from } as AgentMessage);
+    return outcome.promise.finally(() => signal.removeEventListener('abort', stop));
   }
 }

@@ -33,7 +33,7 @@ import { Values } from '../inputs/values/value-inputs.ts';
 import { filesOf, type ValuesSpec } from '../inputs/values/load.ts';
 import { DirectoryWakeup } from '../fs/registers/wakeup.ts';
 import type { Procedure } from '../calls/rules/procedure.ts';
-import { usesId } from '../records/items/command.ts';
+import { usesId, shellSyntaxWarner } from '../records/items/command.ts';
 import { layout } from '../records/layout.ts';
 import { FlockstepError } from '../records/errors.ts';
 import {
@@ -67,7 +67,6 @@ import type { Devices } from '../workers/devices.ts';
 import { programsOf } from '../workers/command/programs.ts';
 import { HostedWorkerPool } from '../workers/pool.ts';
 import { requireUtf8, requireUtf8Path, requireUtf8RealPath } from '../fs/process/raw-bytes.ts';
-import { shellSyntaxWarner } from '../records/items/command.ts';
 
 export interface HostOptions {
   /** The coordination directory on this host; left out: .flockstep in the output directory. */
@@ -152,12 +151,7 @@ export interface QualificationHostOptions {
   readonly log?: Log;
 }
 
-interface Place {
-  readonly dir: string;
-  readonly output: string;
-  readonly probeTimeoutMs?: number;
-  readonly log?: Log;
-}
+type Place = QualificationHostOptions & { readonly output: string };
 
 const controlPorts = (
   { dir, output, probeTimeoutMs = PROBE_TIMEOUT_MS_DEFAULT, log = silentLog }: Place,

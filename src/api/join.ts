@@ -6,8 +6,7 @@
  * member keeps this process alive until the member has ended. The other members may notice a killed
  * agent only after the member TTL.
  */
-import { readFile, writeFile } from 'node:fs/promises';
-import { mkdir } from 'node:fs/promises';
+import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { Cluster, type MemberOptions } from '../agent/cluster.ts';

@@ -13,7 +13,14 @@
  *
  * May import: records, ports, members.
  */
-export { type FoldersContext, MailFolders, NOISE_MAX, NoiseKeeper, stemOf } from './folders.ts';
+export {
+  fileOf,
+  type FoldersContext,
+  MailFolders,
+  NOISE_MAX,
+  NoiseKeeper,
+  stemOf,
+} from './folders.ts';
 export { Generation } from './generation.ts';
 export { LINGER_MS } from './inbox.ts';
 export { Journal, JOURNAL_POINTS, type JournalPoint } from './journal.ts';

@@ -4,15 +4,11 @@
  * The file is closed before the promise settles, so that other clients can see the bytes. Symbolic
  * links are not followed. The bytes are not synced, and a failed write may leave a part of them.
  */
-import { close, constants, fstat, open, writev } from 'node:fs';
-import { promisify } from 'node:util';
+import { constants } from 'node:fs';
 import { storeError } from '../records/errors.ts';
 import { FILE_MODE } from './durable.ts';
 import { notRegular, openError } from './read.ts';
-
-const openAsync = promisify(open);
-const closeAsync = promisify(close);
-const fstatAsync = promisify(fstat);
+import { closeAfter, fstatAsync, openAsync, writeAllAsync } from './descriptors.ts';
 
 const APPEND_FLAGS =
   constants.O_WRONLY |
@@ -21,37 +17,16 @@ const APPEND_FLAGS =
   constants.O_NOFOLLOW |
   constants.O_NONBLOCK;
 
-const writevAsync = (descriptor: number, chunks: Uint8Array[]): Promise<number> =>
-  new Promise((resolve, reject) => {
-    writev(descriptor, chunks, null, (error, written) => {
-      if (error) reject(error);
-      else resolve(written);
-    });
-  });
-
-const writeAll = async (descriptor: number, bytes: Uint8Array): Promise<void> => {
-  let rest = bytes;
-  while (rest.length > 0) rest = rest.subarray(await writevAsync(descriptor, [rest]));
-};
-
 export const appendChunks = async (path: string, chunks: readonly Uint8Array[]): Promise<void> => {
-  let descriptor: number;
-  try {
-    descriptor = await openAsync(path, APPEND_FLAGS, FILE_MODE);
-  } catch (error) {
+  const descriptor = await openAsync(path, APPEND_FLAGS, FILE_MODE).catch((error: unknown) => {
     throw openError('append', path, error);
-  }
-  let failure: unknown;
+  });
   try {
-    if (!(await fstatAsync(descriptor)).isFile()) throw notRegular(path);
-    await writeAll(descriptor, Buffer.concat(chunks));
+    await closeAfter(descriptor, async () => {
+      if (!(await fstatAsync(descriptor)).isFile()) throw notRegular(path);
+      await writeAllAsync(descriptor, Buffer.concat(chunks));
+    });
   } catch (error) {
-    failure = error;
+    throw storeError('append', path, error);
   }
-  try {
-    await closeAsync(descriptor);
-  } catch (error) {
-    failure ??= error; // A full quota may be reported only by close.
-  }
-  if (failure !== undefined) throw storeError('append', path, failure);
 };

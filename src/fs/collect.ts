@@ -5,8 +5,12 @@
  * interrupted at any point and run again. A name that cannot be removed is recorded as a failure,
  * and the removal continues.
  */
-import { lstatSync, opendirSync, rmdirSync, unlinkSync, type Dirent } from 'node:fs';
-import { errnoOf, messageOf } from '../records/errors.ts';
+import { lstatSync, rmdirSync, unlinkSync, readdirSync, type Dirent } from 'node:fs';
+import { setImmediate } from 'node:timers/promises';
+import { messageOf } from '../records/errors.ts';
+import { isGone } from './read.ts';
+import { pathBelow } from './file-names.ts';
+import type { FilePath } from '../ports/output-files.ts';
 
 export class CollectionBudget {
   removed = 0;
@@ -39,12 +43,11 @@ export class CollectionBudget {
 const FAILURES_MAX = 100;
 const NAMES_PER_TURN = 256;
 
-const isGone = (error: unknown): boolean => {
-  const errno = errnoOf(error);
-  return errno === 'ENOENT' || errno === 'ESTALE';
-};
-
-const attempt = (budget: CollectionBudget, path: Buffer, remove: (path: Buffer) => void): void => {
+const attempt = (
+  budget: CollectionBudget,
+  path: FilePath,
+  remove: (path: FilePath) => void,
+): void => {
   try {
     remove(path);
     budget.removed += 1;
@@ -55,54 +58,38 @@ const attempt = (budget: CollectionBudget, path: Buffer, remove: (path: Buffer) 
   }
 };
 
-const join = (parent: Buffer, name: Buffer): Buffer =>
-  Buffer.concat([parent, Buffer.from('/'), name]);
-
 /** Removes a file, a link or a directory tree. */
-export const collect = async (path: string | Buffer, budget: CollectionBudget): Promise<void> => {
-  const at = Buffer.from(path as string);
+export const collect = async (path: FilePath, budget: CollectionBudget): Promise<void> => {
   if (!budget.take()) return;
   let isDirectory: boolean;
   try {
-    isDirectory = lstatSync(at).isDirectory();
+    isDirectory = lstatSync(path).isDirectory();
   } catch (error) {
-    if (!isGone(error)) budget.failures.push({ path: at.toString(), text: messageOf(error) });
+    if (!isGone(error)) budget.failures.push({ path: path.toString(), text: messageOf(error) });
     return;
   }
-  if (!isDirectory) return attempt(budget, at, unlinkSync);
-  await collectInside(at, budget);
-  if (budget.take()) attempt(budget, at, rmdirSync);
+  if (!isDirectory) return attempt(budget, path, unlinkSync);
+  await collectInside(path, budget);
+  if (budget.take()) attempt(budget, path, rmdirSync);
 };
 
 /** Removes everything in a directory, but not the directory. */
-export const collectInside = async (
-  path: string | Buffer,
-  budget: CollectionBudget,
-): Promise<void> => {
-  const at = Buffer.from(path as string);
-  for (const entry of entriesOf(at, budget)) {
+export const collectInside = async (path: FilePath, budget: CollectionBudget): Promise<void> => {
+  for (const entry of entriesOf(path, budget)) {
     if (!budget.take()) return;
-    const child = join(at, entry.name as unknown as Buffer);
+    const child = pathBelow(path, entry.name);
     if (entry.isDirectory()) await collect(child, budget);
     else attempt(budget, child, unlinkSync);
-    if (budget.removed % NAMES_PER_TURN === 0) await new Promise((done) => setImmediate(done));
+    if (budget.removed % NAMES_PER_TURN === 0) await setImmediate();
   }
 };
 
-const entriesOf = (path: Buffer, budget: CollectionBudget): Dirent[] => {
-  const entries: Dirent[] = [];
+const entriesOf = (path: FilePath, budget: CollectionBudget): Dirent<Buffer>[] => {
   try {
-    // Names are read as bytes, because they need not be UTF-8. Node's types lack this option.
-    const options = { encoding: 'buffer' as BufferEncoding };
-    const directory = opendirSync(path as unknown as string, options);
-    try {
-      for (let entry = directory.readSync(); entry !== null; entry = directory.readSync())
-        entries.push(entry);
-    } finally {
-      directory.closeSync();
-    }
+    // Names are read as bytes, because they need not be UTF-8.
+    return readdirSync(path, { encoding: 'buffer', withFileTypes: true });
   } catch (error) {
     if (!isGone(error)) budget.failures.push({ path: path.toString(), text: messageOf(error) });
+    return [];
   }
-  return entries;
 };

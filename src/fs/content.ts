@@ -5,10 +5,9 @@
  * regular file; the file may have changed since. A directory, FIFO, device or socket is refused
  * without blocking.
  */
-import { close, constants, fstatSync, read, readSync } from 'node:fs';
-import { readdirSync, write } from 'node:fs';
+import { constants, fstatSync, read, readSync } from 'node:fs';
 import { createHash } from 'node:crypto';
-import { setTimeout as sleep, setTimeout as delay } from 'node:timers/promises';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { errnoOf, storeError } from '../records/errors.ts';
 import type { ContentFacts, ContentRefusal } from '../ports/output-files.ts';
@@ -17,9 +16,10 @@ import { OWN_NAME_TIMEOUT_MS } from '../records/limits.ts';
 import { createOwnFile, fsyncDescriptor, unlinkQuietly } from './durable.ts';
 import { directoryOf } from './file-names.ts';
 import { withSyncSlot } from './sync-slots.ts';
-import { closeQuietly, isAbsent, openFresh } from './read.ts';
+import { closeQuietly, isAbsent, openFresh, refreshNames } from './read.ts';
 import { retryBriefly } from '../ports/retry-policy.ts';
 import { isMomentary } from '../records/file-failure.ts';
+import { closeAsync, writeAllAsync } from './descriptors.ts';
 
 /**
  * An unreadable input is reported as refused, which must not happen because a server was busy for a
@@ -29,8 +29,6 @@ export const retryInputRead = <T>(step: () => Promise<T>): Promise<T> =>
   retryBriefly(step, sleep, (error) => isMomentary(errnoOf(error) ?? ''));
 
 const readAsync = promisify(read);
-const writeAsync = promisify(write);
-const closeAsync = promisify(close);
 
 export interface ContentOptions {
   readonly maxBytes: number;
@@ -65,24 +63,27 @@ const tooLarge = (maxBytes: number): ContentRefusal => ({
   text: `is larger than ${maxBytes} bytes`,
 });
 
-/** Returns the digest and size of a file, or the reason why it cannot be read. */
-export const hashFile = async (
+/** Opens a file for `use`, with brief retries. Returns any failure as a refusal. */
+const withInput = <T>(
   path: string | Buffer,
   options: ContentOptions,
-): Promise<ContentFacts | ContentRefusal> => {
-  try {
-    return await retryInputRead(async () => {
-      const descriptor = openFresh(path, flagsOf(options));
-      try {
-        return await readThrough(descriptor, options, null);
-      } finally {
-        closeQuietly(descriptor);
-      }
-    });
-  } catch (error) {
-    return refusalOf(error);
-  }
-};
+  use: (descriptor: number) => Promise<T>,
+): Promise<T | ContentRefusal> =>
+  retryInputRead(async () => {
+    const descriptor = openFresh(path, flagsOf(options));
+    try {
+      return await use(descriptor);
+    } finally {
+      closeQuietly(descriptor);
+    }
+  }).catch(refusalOf);
+
+/** Returns the digest and size of a file, or the reason why it cannot be read. */
+export const hashFile = (
+  path: string | Buffer,
+  options: ContentOptions,
+): Promise<ContentFacts | ContentRefusal> =>
+  withInput(path, options, (descriptor) => readThrough(descriptor, options, null));
 
 export interface FileStatus {
   readonly kind: 'status';
@@ -100,28 +101,18 @@ export interface FileStatus {
  * Refuses the same files as `hashFile`, but reads nothing. It opens the file, because a network file
  * system may answer a mere stat from its cache.
  */
-export const fileStatus = async (
+export const fileStatus = (
   path: string | Buffer,
   options: ContentOptions,
-): Promise<FileStatus | ContentRefusal> => {
-  try {
-    const status = await retryInputRead(async () => {
-      const descriptor = openFresh(path, flagsOf(options));
-      try {
-        return fstatSync(descriptor, { bigint: true });
-      } finally {
-        closeQuietly(descriptor);
-      }
-    });
+): Promise<FileStatus | ContentRefusal> =>
+  withInput(path, options, async (descriptor): Promise<FileStatus | ContentRefusal> => {
+    const status = fstatSync(descriptor, { bigint: true });
     if (!status.isFile()) return { kind: 'not-a-file', text: 'is not a regular file' };
     if (status.size > options.maxBytes) return tooLarge(options.maxBytes);
     const { dev: device, size, mtimeNs: modifiedNs, ctimeNs } = status;
     const changedNs = ctimeNs > modifiedNs ? ctimeNs : modifiedNs;
     return { kind: 'status', device, bytes: Number(size), modifiedNs, changedNs };
-  } catch (error) {
-    return refusalOf(error);
-  }
-};
+  });
 
 type Sink = (bytes: Uint8Array) => Promise<void>;
 
@@ -194,14 +185,11 @@ const copyFrom = async (
   const writer = createOwnFile(target, constants.O_WRONLY | constants.O_NOFOLLOW);
   let facts: ContentFacts | ContentRefusal;
   try {
-    facts = await readThrough(reader, options, async (bytes) => {
-      try {
-        for (let offset = 0; offset < bytes.length;)
-          offset += (await writeAsync(writer, bytes, offset)).bytesWritten;
-      } catch (cause) {
-        throw new SinkError('write', { cause });
-      }
-    }).catch((error: unknown) => {
+    facts = await readThrough(reader, options, (bytes) =>
+      writeAllAsync(writer, bytes).catch((cause: unknown) =>
+        Promise.reject(new SinkError('write', { cause })),
+      ),
+    ).catch((error: unknown) => {
       if (error instanceof SinkError) throw storeError('write', target, error.cause);
       return refusalOf(error);
     });
@@ -252,11 +240,7 @@ export const hashKnownFile = async (
     const found = await hashFile(path, options);
     if (found.kind !== 'absent' && found.kind !== 'unreadable') return found;
     if (performance.now() >= deadline) return found;
-    await delay(pollMs);
-    try {
-      readdirSync(directoryOf(path));
-    } catch {
-      // The next read reports the error.
-    }
+    await sleep(pollMs);
+    refreshNames(directoryOf(path));
   }
 };

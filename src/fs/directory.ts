@@ -5,10 +5,9 @@
  * directories.
  */
 import { randomBytes } from 'node:crypto';
-import { readdirSync } from 'node:fs';
 import { isAbsolute } from 'node:path';
 import { invariant } from '../records/assert.ts';
-import { isFlockstepError, storeError } from '../records/errors.ts';
+import { isFlockstepError } from '../records/errors.ts';
 import type {
   CreateOnceOutcome,
   FileReading,
@@ -35,7 +34,7 @@ import { keepsOwnTime, mountOf } from './mount/mount.ts';
 import { Medium, type SyncMode } from './mount/medium.ts';
 import { hostPathOf } from './paths.ts';
 import { createOnceAt } from './publish.ts';
-import { examineFile, isAbsent, readRegularFile } from './read.ts';
+import { examineFile, readRegularFile, listNames } from './read.ts';
 import { readTogether } from './registers/read-together.ts';
 import { createRegisterFile } from './registers/register.ts';
 import { createFrameFiles } from './registers/frame-files.ts';
@@ -111,15 +110,8 @@ export class RealDirectory implements SharedDirectory {
   }
 
   listFresh(path: SharedPath): string[] | null {
-    const hostPath = hostPathOf(this.root, path);
-    try {
-      // Open the directory anew: on NFS, a handle that is kept and rewound shows old names for 29
-      // s.
-      return readdirSync(hostPath).sort();
-    } catch (error) {
-      if (isAbsent(error)) return null;
-      throw storeError('list', hostPath, error);
-    }
+    // Open the directory anew: on NFS, a handle that is kept and rewound shows old names for 29 s.
+    return listNames(this.hostPath(path))?.sort() ?? null;
   }
 
   createRegister(path: SharedPath, capacity: number): RegisterWriter {

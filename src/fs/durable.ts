@@ -8,34 +8,26 @@
  */
 import { randomBytes } from 'node:crypto';
 import {
-  close,
   closeSync,
   constants,
   fstatSync,
-  fsync,
   lstatSync,
   mkdirSync,
-  rename,
   rmdirSync,
   rmSync,
   statSync,
-  unlink,
   unlinkSync,
   writeSync,
   type Stats,
 } from 'node:fs';
 import { dirname } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { promisify } from 'node:util';
+import { rename, unlink } from 'node:fs/promises';
 import { FlockstepError, errnoOf, storeError } from '../records/errors.ts';
 import { isFaultInjected } from '../records/fault-points.ts';
 import { pathBelow } from './file-names.ts';
-import { closeQuietly, notRegular, openError, openFresh } from './read.ts';
-
-const closeAsync = promisify(close);
-const fsyncAsync = promisify(fsync);
-const renameAsync = promisify(rename);
-const unlinkAsync = promisify(unlink);
+import { closeQuietly, notRegular, openError, openFresh, isGone } from './read.ts';
+import { closeAsync, fsyncAsync } from './descriptors.ts';
 
 const DIRECTORY_FLAGS = constants.O_RDONLY | constants.O_DIRECTORY;
 const WRITE_FLAGS = constants.O_WRONLY | constants.O_NOFOLLOW;
@@ -87,12 +79,15 @@ export const fsyncDescriptor = async (descriptor: number, path: string): Promise
   }
 };
 
-/** Removes a name and ignores all errors. */
-export const unlinkQuietly = async (path: string | Buffer): Promise<void> => {
+/** Removes a name and ignores all errors. Garbage collection removes leftovers in tmp/. */
+export const unlinkQuietly = (path: string | Buffer): Promise<void> =>
+  unlink(path).catch(() => undefined);
+
+export const unlinkQuietlySync = (path: string): void => {
   try {
-    await unlinkAsync(path);
+    unlinkSync(path);
   } catch {
-    // Garbage collection removes leftovers in tmp/.
+    // As for `unlinkQuietly`.
   }
 };
 
@@ -104,8 +99,7 @@ export const unlinkIfPresent = async (path: string): Promise<void> => {
   try {
     unlinkSync(path);
   } catch (error) {
-    const errno = errnoOf(error);
-    if (errno !== 'ENOENT' && errno !== 'ESTALE') throw storeError('remove', path, error);
+    if (!isGone(error)) throw storeError('remove', path, error);
   }
 };
 
@@ -312,7 +306,7 @@ const renameWithRetry = async (source: string | Buffer, target: string | Buffer)
   };
   for (const delayMs of [...BUSY_DELAYS_MS, null]) {
     try {
-      return await renameAsync(source, target);
+      return await rename(source, target);
     } catch (error) {
       if (isDone()) return;
       if (delayMs === null || !BUSY_ERRNOS.has(errnoOf(error) ?? '')) throw error;
@@ -329,9 +323,7 @@ export const renameIfPresent = async (source: string, target: string): Promise<v
   try {
     await renameWithRetry(source, target);
   } catch (error) {
-    const errno = errnoOf(error);
-    if (errno !== 'ENOENT' && errno !== 'ESTALE')
-      throw storeError('rename', `${source} to ${target}`, error);
+    if (!isGone(error)) throw storeError('rename', `${source} to ${target}`, error);
   }
 };
 
@@ -388,7 +380,7 @@ export const retireDirectory = async (
   } catch (error) {
     const errno = errnoOf(error) ?? '';
     // Another process has renamed it first.
-    if (errno === 'ENOENT' || errno === 'ESTALE') return 'absent';
+    if (isGone(error)) return 'absent';
     if (TAKEN.has(errno)) return 'taken';
     throw storeError('rename', `${source} to ${target}`, error);
   }
@@ -404,7 +396,7 @@ export const removeEmptyDirectory = (path: string): boolean => {
     return true;
   } catch (error) {
     const errno = errnoOf(error) ?? '';
-    if (errno === 'ENOENT' || errno === 'ESTALE') return true;
+    if (isGone(error)) return true;
     if (errno === 'ENOTEMPTY' || errno === 'EEXIST') return false;
     throw storeError('remove directory', path, error);
   }

@@ -7,29 +7,22 @@
  * masters never do.
  */
 import { randomBytes } from 'node:crypto';
-import { readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join, relative, resolve } from 'node:path';
+import { textOrEmpty } from './read.ts';
 
 /** The name of the link file in each directory. */
 export const JOB_LINKS = { output: '.flockstep-dir', coordination: '.flockstep-output' } as const;
 const WITHIN_OUTPUT = '.flockstep';
 
-const textAt = (path: string): string | null => {
-  try {
-    return readFileSync(path, 'utf8');
-  } catch {
-    return null;
-  }
-};
-
 /** The job's other directory, or null if `directory` has no link file. */
 export const linkedFrom = (directory: string, side: keyof typeof JOB_LINKS): string | null => {
-  const text = textAt(join(directory, JOB_LINKS[side]))?.trimEnd() ?? '';
+  const text = textOrEmpty(join(directory, JOB_LINKS[side])).trimEnd();
   return text === '' ? null : resolve(directory, text);
 };
 
 const write = (path: string, text: string): void => {
-  if (textAt(path) === text) return;
+  if (textOrEmpty(path) === text) return;
   const temporary = `${path}-${randomBytes(8).toString('hex')}`;
   try {
     writeFileSync(temporary, text, { flag: 'wx' });

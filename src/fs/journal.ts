@@ -17,12 +17,10 @@ import {
   ftruncateSync,
   lstatSync,
   openSync,
-  readdirSync,
-  rename,
-  write,
 } from 'node:fs';
 import { randomBytes } from 'node:crypto';
 import { promisify } from 'node:util';
+import { rename } from 'node:fs/promises';
 import { errnoOf, storeError } from '../records/errors.ts';
 import type { JournalFiles, SegmentHandle, SegmentName } from '../ports/journal.ts';
 import { appendChunks } from './append.ts';
@@ -36,12 +34,10 @@ import {
   writeAllAt,
 } from './durable.ts';
 import { createOnceAt } from './publish.ts';
-import { isAbsent, readRegularFile } from './read.ts';
+import { readRegularFile, listNames } from './read.ts';
+import { closeAsync, writeAllAsync } from './descriptors.ts';
 
-const closeAsync = promisify(close);
 const fdatasyncAsync = promisify(fdatasync);
-const renameAsync = promisify(rename);
-const writeAsync = promisify(write);
 
 /** A journal is compacted long before it reaches this size. */
 const SEGMENT_BYTES_MAX = 1024 * 1024 * 1024;
@@ -55,14 +51,7 @@ const TEMPORARY_NAME = /^\.[0-9a-f]{32}$/;
 const CREATE_FLAGS =
   constants.O_WRONLY | constants.O_CREAT | constants.O_EXCL | constants.O_NOFOLLOW;
 
-const listOf = (path: string): string[] => {
-  try {
-    return readdirSync(path);
-  } catch (error) {
-    if (isAbsent(error)) return [];
-    throw storeError('list', path, error);
-  }
-};
+const listOf = (path: string): string[] => listNames(path) ?? [];
 
 const isSameFile = (descriptor: number, path: string): boolean => {
   try {
@@ -145,18 +134,10 @@ class FileSegment implements SegmentHandle {
     try {
       if (this.#end + bytes.length > this.#size) this.#preallocate(bytes.length);
       if (bytes.length <= QUICK_BYTES_MAX) writeAllAt(this.#descriptor, bytes, null);
-      else await this.#writeLarge(bytes);
+      else await writeAllAsync(this.#descriptor, bytes);
       this.#end += bytes.length;
     } catch (error) {
       throw storeError('append', this.#path, error);
-    }
-  }
-
-  async #writeLarge(bytes: Uint8Array): Promise<void> {
-    // After a short write, only the next call reports the reason.
-    for (let done = 0; done < bytes.length;) {
-      const { bytesWritten } = await writeAsync(this.#descriptor, bytes, done);
-      done += bytesWritten;
     }
   }
 
@@ -193,7 +174,7 @@ class FileSegment implements SegmentHandle {
   async name({ life, index }: SegmentName): Promise<void> {
     const target = `${this.#directory}/${life}.${index}.ndjson`;
     try {
-      await renameAsync(this.#path, target);
+      await rename(this.#path, target);
     } catch (error) {
       // The rename may have succeeded with a lost reply.
       if (!isSameFile(this.#descriptor, target)) throw storeError('rename', target, error);

@@ -1,17 +1,8 @@
 /** Implements ports/output-files.ts on real files. */
 import { randomBytes } from 'node:crypto';
-import {
-  closeSync,
-  constants,
-  existsSync,
-  link,
-  lstatSync,
-  open,
-  readdirSync,
-  readlinkSync,
-} from 'node:fs';
+import { closeSync, constants, existsSync, link, lstatSync, readlinkSync } from 'node:fs';
 import { promisify } from 'node:util';
-import { errnoOf, isFlockstepError, storeError } from '../records/errors.ts';
+import { errnoOf, storeError, storeErrnoOf } from '../records/errors.ts';
 import type {
   AppendOnlyFile,
   ContentFacts,
@@ -37,13 +28,13 @@ import {
 import { pathBelow } from './file-names.ts';
 import { yieldIfDue, yieldToEventLoop } from './listing.ts';
 import { LINK_REFUSED } from './publish.ts';
-import { closeQuietly, isAbsent, readRegularFile } from './read.ts';
+import { closeQuietly, isAbsent, readRegularFile, listNames } from './read.ts';
 import { removeGradually } from './remove-gradually.ts';
 import { limitTo, withSyncSlot } from './sync-slots.ts';
 import { walkTree, type WalkEntry } from './walk.ts';
+import { openAsync } from './descriptors.ts';
 
 const linkAsync = promisify(link);
-const openAsync = promisify(open);
 
 /** New files stay open until their sync, and a process may have as few as 1024 descriptors. */
 const withDescriptor = limitTo(256);
@@ -56,8 +47,7 @@ const temporaryIn = (directory: string): string =>
 
 /** Ignores a name that was removed or replaced, because the caller checks the name afterwards. */
 const ignoreGone = (error: unknown): void => {
-  const errno = isFlockstepError(error) ? String(error.details['errno']) : '';
-  if (!/^(ENOENT|ENOTDIR|ELOOP)$/.test(errno)) throw error;
+  if (!/^(ENOENT|ENOTDIR|ELOOP)$/.test(storeErrnoOf(error))) throw error;
 };
 
 /**
@@ -116,12 +106,7 @@ export class RealOutputFiles implements OutputFiles {
   }
 
   list(path: string): string[] {
-    try {
-      return readdirSync(this.hostPath(path));
-    } catch (error) {
-      if (isAbsent(error)) return [];
-      throw storeError('list', this.hostPath(path), error);
-    }
+    return listNames(this.hostPath(path)) ?? [];
   }
 
   async walk(path: string, entriesMax: number): Promise<TreeEntry[] | null> {

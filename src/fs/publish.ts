@@ -15,12 +15,12 @@
  * Where links are refused, the file is created with O_EXCL. A reader may then briefly find it empty
  * or half written, and a creator that dies leaves it so.
  */
-import { link, linkSync, readdirSync, unlinkSync } from 'node:fs';
+import { link, linkSync } from 'node:fs';
 import { randomBytes } from 'node:crypto';
 import { dirname } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { promisify } from 'node:util';
-import { errnoOf, isFlockstepError, storeError } from '../records/errors.ts';
+import { errnoOf, isFlockstepError, storeError, storeErrnoOf } from '../records/errors.ts';
 import type { CreateOnceOutcome } from '../ports/directory.ts';
 import { isFaultInjected } from '../records/fault-points.ts';
 import {
@@ -29,8 +29,14 @@ import {
   RECORD_BYTES_MAX,
   VISIBILITY_TIMEOUT_MS,
 } from '../records/limits.ts';
-import { fsyncDirectory, QUICK_BYTES_MAX, unlinkQuietly, writeNewFile } from './durable.ts';
-import { readRegularFile } from './read.ts';
+import {
+  fsyncDirectory,
+  QUICK_BYTES_MAX,
+  unlinkQuietly,
+  writeNewFile,
+  unlinkQuietlySync,
+} from './durable.ts';
+import { readRegularFile, refreshNames } from './read.ts';
 import type { Batcher } from '../ports/queues.ts';
 
 const linkAsync = promisify(link);
@@ -59,11 +65,6 @@ export interface CreateOnceRequest {
   readonly temporaryPrefix?: string;
   readonly target: string;
   readonly bytes: Uint8Array;
-  /**
-   * An existing file that holds exactly `bytes`, already synced if `durable`. It is linked instead
-   * of a temporary file, and is not removed.
-   */
-  readonly source?: string;
   /** Default true: data and name are synced before the promise resolves. */
   readonly durable?: boolean;
   /**
@@ -96,18 +97,8 @@ const readTarget = (
   try {
     return { bytes: readRegularFile(path, maxBytes), transientError: null };
   } catch (error) {
-    const errno = isFlockstepError(error) ? String(error.details['errno']) : '';
-    if (!TRANSIENT_ERRNOS.has(errno)) throw error;
+    if (!TRANSIENT_ERRNOS.has(storeErrnoOf(error))) throw error;
     return { bytes: null, transientError: error };
-  }
-};
-
-/** A fresh listing clears the client's cache of absent names. */
-const listQuietly = (path: string): void => {
-  try {
-    readdirSync(path);
-  } catch {
-    // The read that follows reports the error.
   }
 };
 
@@ -146,7 +137,7 @@ const verify = async (
     }
     prior = found.bytes;
     await delay(pollMs);
-    listQuietly(dirname(target));
+    refreshNames(dirname(target));
   }
 };
 
@@ -158,13 +149,8 @@ const isQuick = (request: CreateOnceRequest): boolean =>
   request.durable === false && request.bytes.length <= QUICK_BYTES_MAX;
 
 const discard = async (request: CreateOnceRequest, temporary: string): Promise<void> => {
-  if (request.source !== undefined) return;
-  if (!isQuick(request)) return unlinkQuietly(temporary);
-  try {
-    unlinkSync(temporary);
-  } catch {
-    // Garbage collection removes leftovers in tmp/.
-  }
+  if (isQuick(request)) unlinkQuietlySync(temporary);
+  else await unlinkQuietly(temporary);
 };
 
 /**
@@ -179,8 +165,7 @@ const writeTemporary = async (request: CreateOnceRequest): Promise<string> => {
       await writeNewFile(path, request.bytes, { durable: request.durable ?? true });
       return path;
     } catch (error) {
-      const taken = isFlockstepError(error) && error.details['errno'] === 'EEXIST';
-      if (!taken || attempt === 3) throw error;
+      if (storeErrnoOf(error) !== 'EEXIST' || attempt === 3) throw error;
       await unlinkQuietly(path);
     }
   }
@@ -216,7 +201,7 @@ const publishByCreation = async (request: CreateOnceRequest): Promise<CreateOnce
 /** Publishes `bytes` under `target` if and only if the name is free. */
 export const createOnceAt = async (request: CreateOnceRequest): Promise<CreateOnceOutcome> => {
   if (request.alone === true && request.durable === false) return publishByCreation(request);
-  const temporary = request.source ?? (await writeTemporary(request));
+  const temporary = await writeTemporary(request);
   let removal: Promise<void> | undefined;
   try {
     const outcome = await publishByLink(request, temporary);

@@ -9,7 +9,15 @@
  * The calls are synchronous on purpose. Every poll of a register opens, reads and closes a small
  * file, which takes about 10 µs, a tenth of the time of the asynchronous calls.
  */
-import { closeSync, constants, fstatSync, openSync, readSync } from 'node:fs';
+import {
+  closeSync,
+  constants,
+  fstatSync,
+  openSync,
+  readSync,
+  readdirSync,
+  readFileSync,
+} from 'node:fs';
 import {
   FlockstepError,
   errnoOf,
@@ -36,6 +44,10 @@ const IRREGULAR_ERRNOS: ReadonlySet<string> = new Set([
 ]);
 
 export const isAbsent = (error: unknown): boolean => ABSENT_ERRNOS.has(errnoOf(error) ?? '');
+
+/** Whether a name that was to be removed or renamed is gone already. */
+export const isGone = (error: unknown): boolean =>
+  ['ENOENT', 'ESTALE'].includes(errnoOf(error) ?? '');
 
 export const notRegular = (path: string, cause?: unknown): FlockstepError =>
   new FlockstepError('E_RECORD', `${path} is not a regular file; move it away`, {
@@ -202,5 +214,33 @@ export const examineFile = (path: string, maxBytes: number): FileReading => {
     throw storeError('read', path, error);
   } finally {
     closeQuietly(descriptor);
+  }
+};
+
+/** The names in a directory, or null if it is absent. */
+export const listNames = (path: string): string[] | null => {
+  try {
+    return readdirSync(path);
+  } catch (error) {
+    if (isAbsent(error)) return null;
+    throw storeError('list', path, error);
+  }
+};
+
+/** Makes the client forget which names of a directory it has cached as absent. */
+export const refreshNames = (directory: string | Buffer): void => {
+  try {
+    readdirSync(directory);
+  } catch {
+    // The read that follows reports the error.
+  }
+};
+
+/** The content of a small text file, or '' if it cannot be read. */
+export const textOrEmpty = (path: string): string => {
+  try {
+    return readFileSync(path, 'utf8');
+  } catch {
+    return '';
   }
 };

@@ -7,20 +7,15 @@
  * Not guaranteed: that the name of a new file survives a power loss; directories are not synced.
  */
 import { randomBytes } from 'node:crypto';
-import { close, fstat, fsync, ftruncate, open, write } from 'node:fs';
+import { ftruncate } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { errnoOf } from '../records/errors.ts';
 import { renameOver, unlinkQuietly } from './durable.ts';
 import { directoryOf, pathBelow } from './file-names.ts';
-import { closeQuietly } from './read.ts';
+import { closeAfter, fstatAsync, fsyncAsync, openAsync, writeAsync } from './descriptors.ts';
 
-const closeAsync = promisify(close);
-const fstatAsync = promisify(fstat);
-const fsyncAsync = promisify(fsync);
 const ftruncateAsync = promisify(ftruncate);
-const openAsync = promisify(open);
-const writeAsync = promisify(write);
 
 const RETRY_MS = 10;
 
@@ -53,16 +48,7 @@ const withFile = async (
   path: string | Buffer,
   flags: string,
   use: (descriptor: number) => Promise<void>,
-): Promise<void> => {
-  const descriptor = await openAsync(path, flags);
-  try {
-    await use(descriptor);
-  } catch (error) {
-    closeQuietly(descriptor);
-    throw error;
-  }
-  await closeAsync(descriptor);
-};
+): Promise<void> => closeAfter(await openAsync(path, flags), use);
 
 /** Syncs a file that another call has written, such as a copy. */
 export const syncFile = (path: string | Buffer): Promise<void> => withFile(path, 'r', syncData);

@@ -1,5 +1,19 @@
 /** Orders and batches asynchronous operations. */
 
+export interface Deferred<T = void> {
+  readonly promise: Promise<T>;
+  readonly resolve: (value: T) => void;
+  readonly reject: (error: unknown) => void;
+}
+
+/** Promise.withResolvers, which Node 20 lacks. A rejection that nobody awaits is ignored. */
+export const deferred = <T = void>(): Deferred<T> => {
+  let settlers!: Omit<Deferred<T>, 'promise'>;
+  const promise = new Promise<T>((resolve, reject) => (settlers = { resolve, reject }));
+  promise.catch(() => undefined);
+  return { promise, ...settlers };
+};
+
 /**
  * Runs tasks of the same key one at a time, in the order of the calls. Tasks of different keys run
  * concurrently. A failure goes to the caller of that task and stops no later task.

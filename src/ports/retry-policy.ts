@@ -10,7 +10,7 @@
  * Retrying is safe when an operation reported a failure although it succeeded: a create-once
  * recognises its own bytes, and an absent file counts as removed.
  */
-import { FlockstepError, boundedText, isFlockstepError } from '../records/errors.ts';
+import { FlockstepError, boundedText, isFlockstepError, storeErrnoOf } from '../records/errors.ts';
 import { mayBeTransient, verdictOn } from '../records/file-failure.ts';
 import type { Clock } from './clock.ts';
 import type { CorpusPort } from './corpus.ts';
@@ -35,14 +35,9 @@ const UNBOUNDED_METHODS: ReadonlySet<string> = new Set<keyof CorpusPort>([
   'publishFailure',
 ]);
 
-const errnoInDetails = (error: unknown): string => {
-  const errno = isFlockstepError(error) ? error.details['errno'] : undefined;
-  return typeof errno === 'string' ? errno : '';
-};
-
 /** '' unless the error is a failed file operation. */
 const storeErrno = (error: unknown): string =>
-  isFlockstepError(error) && error.code === 'E_STORE' ? errnoInDetails(error) : '';
+  isFlockstepError(error) && error.code === 'E_STORE' ? storeErrnoOf(error) : '';
 
 /** Whether the error is a failed file operation that a retry may cure. */
 export const isTransientStoreError = (error: unknown): boolean => mayBeTransient(storeErrno(error));
@@ -98,7 +93,7 @@ export const retryProofStep = <T>(
   retryBriefly(
     step,
     (ms) => clock.sleep(ms),
-    (error) => mayBeTransient(errnoInDetails(error)),
+    (error) => mayBeTransient(storeErrnoOf(error)),
   );
 
 interface RetryOptions {

@@ -257,6 +257,12 @@ export const errnoOf = (error: unknown): string | undefined => {
     : error.code;
 };
 
+/** The errno with which `storeError` made this error, or ''. */
+export const storeErrnoOf = (error: unknown): string => {
+  const errno = isFlockstepError(error) ? error.details['errno'] : undefined;
+  return typeof errno === 'string' ? errno : '';
+};
+
 /** A bounded one-line message for any thrown value. */
 export const messageOf = (error: unknown): string =>
   boundedText(error instanceof Error ? error.message : String(error));

@@ -68,7 +68,6 @@ export const layout = {
   /** `name` includes the view, because generations restart at 0 in each. */
   evidence: (epoch: string, name: string): SharedPath => `epochs/${epoch}/evidence/${name}`,
   litmus: (epoch: string): SharedPath => `epochs/${epoch}/litmus`,
-  nonceFile: (epoch: string, name: string): SharedPath => `epochs/${epoch}/litmus/${name}.file`,
   ledger: (epoch: string): SharedPath => `epochs/${epoch}/ledger`,
   shard: (epoch: string, shard: number): SharedPath => `epochs/${epoch}/ledger/${shard}`,
   /** A directory of transactions. Its name is never reused. */

@@ -19,6 +19,7 @@ import {
   addMember,
   type Deliver,
 } from './members.ts';
+import { deferred } from '../ports/queues.ts';
 
 /** Preserves the order of lines, which the scheduler would shuffle as simultaneous events. */
 const inOrder = (deliver: Deliver): Deliver => {
@@ -56,14 +57,8 @@ const simulatedHost = (world: SimulatedWorld, master: SimulatedMaster): MemberHo
 
 const startInMemory = async (options: ClusterOptions): Promise<TestCluster> => {
   const { masters, clients = 1, seed = 'testing', faults, memberOf = () => ({}) } = options;
-  let finish = (): void => {};
-  const finished = new Promise<void>((resolve) => {
-    finish = resolve;
-  });
-  let resolveStarted = (_cluster: TestCluster): void => {};
-  const started = new Promise<TestCluster>((resolve) => {
-    resolveStarted = resolve;
-  });
+  const finished = deferred();
+  const started = deferred<TestCluster>();
   const running = simulate(
     { seed, clients, ...(faults === undefined ? {} : { faults }) },
     async (world) => {
@@ -83,7 +78,7 @@ const startInMemory = async (options: ClusterOptions): Promise<TestCluster> => {
       };
       const members = await Promise.all(Array.from({ length: masters }, (_, rank) => start(rank)));
       let isOver = false;
-      resolveStarted({
+      started.resolve({
         members,
         add: () => addMember(options, members, start),
         world,
@@ -92,16 +87,16 @@ const startInMemory = async (options: ClusterOptions): Promise<TestCluster> => {
         },
         sleep: (ms) => (isOver ? Promise.resolve() : world.sleep(ms)),
         close: async () => {
-          finish();
+          finished.resolve();
           await running;
         },
       });
-      await Promise.race([finished, allEnded(members)]);
+      await Promise.race([finished.promise, allEnded(members)]);
       isOver = true;
     },
   );
   // A failure of the world rejects either this promise or, later, `close`.
-  return Promise.race([started, running.then((): Promise<TestCluster> => started)]);
+  return Promise.race([started.promise, running.then(() => started.promise)]);
 };
 
 /** Waits for all members to end, including those that are added meanwhile. */

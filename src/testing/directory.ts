@@ -4,8 +4,7 @@ import { dirname, join } from 'node:path';
 import { FlockstepError } from '../records/errors.ts';
 import { RealClock } from '../fs/process/clock.ts';
 import { openHost } from '../api/host.ts';
-import { silentLog } from '../ports/log.ts';
-import { ITEM_BYTES_MAX_DEFAULT, PROBE_TIMEOUT_MS_DEFAULT } from '../records/limits.ts';
+import { ITEM_BYTES_MAX_DEFAULT } from '../records/limits.ts';
 import {
   addMember,
   enterCluster,
@@ -44,10 +43,7 @@ export const startInDirectory = async (
     const master = optionsOf(options, rank);
     const host: MemberHost = {
       clock,
-      files: {
-        read: (path) => readFile(path),
-        write: (path, bytes) => writeFile(path, bytes),
-      },
+      files: { read: readFile, write: writeFile },
       toAgent: (action) => void setImmediate(action),
       toMember: (action) => void setImmediate(action),
       ports: (pool) =>
@@ -58,8 +54,6 @@ export const startInDirectory = async (
             input,
             create: true,
             maxItemBytes: ITEM_BYTES_MAX_DEFAULT,
-            probeTimeoutMs: PROBE_TIMEOUT_MS_DEFAULT,
-            log: silentLog,
           },
           master,
           pool,

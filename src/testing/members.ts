@@ -11,6 +11,7 @@ import type { MasterOutcome } from '../members/events.ts';
 import type { MasterPorts } from '../ports/master.ts';
 import type { WorkerPool } from '../ports/workers.ts';
 import type { FaultBounds, FaultPlan, SimulatedWorld } from '../sim/index.ts';
+import { masterOptionsOf } from '../api/defaults.ts';
 
 export interface ClusterOptions {
   readonly masters: number;
@@ -54,7 +55,12 @@ export interface TestCluster {
 }
 
 export const optionsOf = (options: ClusterOptions, rank: number): MasterOptions => ({
-  ...DEFAULTS,
+  ...masterOptionsOf({
+    run: 'testing',
+    workers: 64,
+    command: ['agent', '{}', '{out}'],
+    acceptExit: [],
+  }),
   ...(options.join === true
     ? { size: 1, rank: null, join: { anyRun: false } }
     : { size: options.masters, rank }),
@@ -107,24 +113,6 @@ export const addMember = async (
   const member = await start(members.length);
   members.push(member);
   return member;
-};
-
-const DEFAULTS: Omit<MasterOptions, 'size' | 'rank'> = {
-  run: 'testing',
-  epoch: null,
-  workers: 64,
-  command: ['agent', '{}', '{out}'],
-  feedback: false,
-  timeoutMs: 0,
-  maxAttempts: 3,
-  acceptExit: [],
-  shards: null,
-  joinTimeoutMs: 60_000,
-  memberTtlMs: 30_000,
-  clusterTimeoutMs: 30_000,
-  shutdownGraceMs: 30_000,
-  renewIntervalMs: 60_000,
-  renewJitter: 0.1,
 };
 
 export type Deliver = (action: () => void) => void;

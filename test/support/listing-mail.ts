@@ -13,7 +13,13 @@ import type {
   Posting,
   ReplierMail,
 } from '../../src/ports/index.ts';
-import { MailFolders, NoiseKeeper, stemOf, type FoldersContext } from '../../src/calls/index.ts';
+import {
+  MailFolders,
+  NoiseKeeper,
+  stemOf,
+  fileOf,
+  type FoldersContext,
+} from '../../src/calls/index.ts';
 
 const POLL_MS_DEFAULT = 20;
 
@@ -72,7 +78,7 @@ export class ListingMail implements ReplierMail {
   }
 
   async setAside(announcement: Announcement): Promise<void> {
-    await this.folders.setAside(announcement, this.folders.fileOf(announcement));
+    await this.folders.setAside(announcement, fileOf(announcement.kind, announcement.name));
   }
 
   wait(untilMs: number): Promise<void> {

@@ -5,7 +5,8 @@
  * The pid may have been reused or belong to another container, so the facts may describe another
  * process.
  */
-import { readFileSync, readdirSync, statSync } from 'node:fs';
+import { readdirSync, statSync } from 'node:fs';
+import { textOrEmpty } from '../read.ts';
 
 export interface ProcessFacts {
   readonly state: 'absent' | 'stopped' | 'in-call' | 'there';
@@ -16,17 +17,9 @@ export interface ProcessFacts {
 /** The kernel functions in which an idle process waits for events or for its own threads. */
 const IDLE = /^(0|ep_poll|do_epoll_wait|futex_\w+|__futex_wait|do_poll\w*|pipe_read|)$/;
 
-const textOf = (path: string): string => {
-  try {
-    return readFileSync(path, 'utf8');
-  } catch {
-    return '';
-  }
-};
-
 /** The state letter and the parent's pid. */
 const statusOf = (pid: number): { readonly letter: string; readonly parent: number } | null => {
-  const text = textOf(`/proc/${pid}/stat`);
+  const text = textOrEmpty(`/proc/${pid}/stat`);
   const [letter = '', parent = ''] = text.slice(text.lastIndexOf(')') + 2).split(' ');
   return text === '' ? null : { letter, parent: Number(parent) };
 };
@@ -35,7 +28,7 @@ export const processFacts = (pid: number): ProcessFacts => {
   const status = statusOf(pid);
   if (status === null || 'ZXx'.includes(status.letter)) return { state: 'absent', waitsIn: '' };
   if ('Tt'.includes(status.letter)) return { state: 'stopped', waitsIn: '' };
-  const waitsIn = textOf(`/proc/${pid}/wchan`).trim();
+  const waitsIn = textOrEmpty(`/proc/${pid}/wchan`).trim();
   const isWaiting = status.letter === 'D' || (status.letter === 'S' && !IDLE.test(waitsIn));
   return { state: isWaiting ? 'in-call' : 'there', waitsIn: isWaiting ? waitsIn : '' };
 };
@@ -57,7 +50,7 @@ export const lockedBy = (pid: number, files: readonly string[]): string => {
     ...numbersIn('/proc').filter((each) => statusOf(each)?.parent === pid),
   ]);
   const inodes = new Set<string>();
-  for (const line of textOf('/proc/locks').split('\n')) {
+  for (const line of textOrEmpty('/proc/locks').split('\n')) {
     // A line reads "1: FLOCK ADVISORY WRITE 31549 fe:00:2154702 0 EOF". A waiter has "->" before
     // FLOCK.
     const [, kind, , , holder, place = ''] = line.split(/\s+/);

@@ -3,10 +3,11 @@
  *
  * Between requests the helper blocks in read(2), so that an answer needs no turn of an event loop.
  */
-import { readSync, writeSync } from 'node:fs';
+import { readSync } from 'node:fs';
 import { errnoOf } from '../../records/errors.ts';
 import { endWithPeer } from '../locks/flock.ts';
 import { forEachLine } from '../../records/text/lines.ts';
+import { writeAllAt } from '../durable.ts';
 
 const REQUESTS = 0;
 const ANSWERS = 1;
@@ -59,7 +60,4 @@ export const requestReader = (): (() => string | null) => {
   };
 };
 
-export const answerLine = (text: string): void => {
-  const line = Buffer.from(text);
-  for (let written = 0; written < line.length;) written += writeSync(ANSWERS, line, written);
-};
+export const answerLine = (text: string): void => writeAllAt(ANSWERS, Buffer.from(text), null);

@@ -11,7 +11,7 @@ import type { TrailWriter } from '../../ports/directory.ts';
 import { FRAME_FILES_KEPT } from '../../records/limits.ts';
 import { createOwnFile, DIRECTORY_MODE, writeAllAt } from '../durable.ts';
 import type { SyncMode } from '../mount/medium.ts';
-import { closeQuietly } from '../read.ts';
+import { closeQuietly, isGone } from '../read.ts';
 
 /** With this many files awaiting removal, the next write fails. */
 const REMOVAL_BACKLOG_MAX = 256;
@@ -60,9 +60,8 @@ class FrameFiles implements TrailWriter {
     this.#removing = true;
     unlink(this.#pathOf(oldest), (error) => {
       this.#removing = false;
-      const errno = errnoOf(error);
       // A failed removal is retried after the next frame.
-      if (error !== null && errno !== 'ENOENT' && errno !== 'ESTALE') return;
+      if (error !== null && !isGone(error)) return;
       this.#existing.shift();
       this.#removeOld();
     });

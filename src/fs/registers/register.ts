@@ -12,13 +12,13 @@
  *
  * After a failure, the next write reopens the file by name, because a stale handle never recovers.
  */
-import { closeSync, constants, fsync, fsyncSync, ftruncateSync, unlinkSync } from 'node:fs';
+import { closeSync, constants, fsync, fsyncSync, ftruncateSync } from 'node:fs';
 import { invariant } from '../../records/assert.ts';
 import { storeError } from '../../records/errors.ts';
 import type { RegisterWriter } from '../../ports/directory.ts';
 import { REGISTER_PAGE_BYTES, REGISTER_TAIL_MODULUS } from '../../records/limits.ts';
 import type { SyncMode } from '../mount/medium.ts';
-import { createOwnFile, writeAllAt } from '../durable.ts';
+import { createOwnFile, writeAllAt, unlinkQuietlySync } from '../durable.ts';
 import { closeQuietly, openFresh } from '../read.ts';
 
 const NEWLINE = 0x0a;
@@ -124,15 +124,6 @@ class RegisterFile implements RegisterWriter {
   }
 }
 
-/** Removes a half-created register, so that a retry can create it again. */
-const removeQuietly = (path: string): void => {
-  try {
-    unlinkSync(path);
-  } catch {
-    // The retry reports the error.
-  }
-};
-
 export const createRegisterFile = (
   path: string,
   options: { readonly capacity: number; readonly syncMode: () => SyncMode },
@@ -148,7 +139,8 @@ export const createRegisterFile = (
     if (syncMode() === 'before') fsyncSync(descriptor);
   } catch (error) {
     closeQuietly(descriptor);
-    removeQuietly(path);
+    // A retry must be able to create the register again.
+    unlinkQuietlySync(path);
     throw storeError('create register', path, error);
   }
   return new RegisterFile(path, capacity, syncMode, descriptor);

@@ -228,9 +228,9 @@ export const likelyCause = (facts: ReadonlyMap<number, HostFacts>, text: string)
   });
   // An explicit mount option is stronger evidence than the file system's type.
   const [first] = suspects.toSorted(
-    (a, b) => Number(isOfKind(a.found.code)) - Number(isOfKind(b.found.code)),
+    (a, b) => Number(OF_KIND.has(a.found.code)) - Number(OF_KIND.has(b.found.code)),
   );
-  if (first !== undefined && !isOfKind(first.found.code)) return sentence(first);
+  if (first !== undefined && !OF_KIND.has(first.found.code)) return sentence(first);
   const code = likelyOfText(text);
   if (code !== null) return `likely cause: ${FINDINGS[code].cause} ${FINDINGS[code].remedy}`;
   // Blame the file system's type only if a lock was actually granted twice.
@@ -283,8 +283,6 @@ const OF_ONE_HOST: ReadonlySet<FindingCode> = new Set<FindingCode>([
   'memory-file-system',
   'overlay',
 ]);
-
-const isOfKind = (code: FindingCode): boolean => OF_KIND.has(code);
 
 const sentence = (suspect: { rank: number; host: HostFacts; found: Finding }): string => {
   const { rank, host, found } = suspect;

@@ -54,7 +54,10 @@ export interface ItemState extends ItemInput {
   readonly overruns?: number;
 }
 
-export interface Lease {
+export interface Lease
+  extends
+    Pick<ItemState, 'losses' | 'interruptions' | 'overruns'>,
+    Pick<ItemInput, 'origin' | 'byName' | 'modifiedNs' | 'unhashed' | 'position' | 'rank'> {
   readonly item: string;
   readonly token: number;
   readonly name: string | null;
@@ -67,17 +70,6 @@ export interface Lease {
   readonly stored?: boolean;
   readonly parent?: string | null;
   readonly parameters?: Parameters;
-  /** See `ItemInput`. */
-  readonly origin?: string;
-  readonly byName?: true;
-  readonly modifiedNs?: string;
-  readonly unhashed?: true;
-  readonly position?: number;
-  readonly rank?: number;
-  /** See `ItemState`. */
-  readonly losses?: number;
-  readonly interruptions?: number;
-  readonly overruns?: number;
 }
 
 /** Why a request about a lease was refused. A refused request never counts as a completion. */

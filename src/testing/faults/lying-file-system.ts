@@ -11,10 +11,10 @@
  * It needs libfuse 3, /dev/fuse, and root or fusermount3. The caller must unmount every mount.
  */
 import { spawn, spawnSync, type ChildProcess } from 'node:child_process';
-import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { FlockstepError } from '../../records/errors.ts';
-import { compilerOf, sourceOf } from './sources.ts';
+import { compile, hasCompiler, writeLines } from './sources.ts';
 
 type LockMode =
   | 'honest'
@@ -82,8 +82,7 @@ export const lyingFileSystemMissing = (): string | false => {
   if (!existsSync('/dev/fuse')) return 'FUSE is not available (/dev/fuse)';
   if (process.geteuid?.() !== 0 && spawnSync('fusermount3', ['--version']).status !== 0)
     return 'mounting by FUSE needs root or fusermount3 (Debian package fuse3)';
-  if (spawnSync(compilerOf(), ['--version']).status !== 0)
-    return 'the lying file system needs a C compiler named cc (or CC)';
+  if (!hasCompiler()) return 'the lying file system needs a C compiler named cc (or CC)';
   if (flagsOfFuse() === null)
     return 'libfuse is missing for the compiler (Debian packages libfuse3-dev, pkg-config)';
   return false;
@@ -105,9 +104,8 @@ const untilTrue = async (condition: () => boolean, daemon: ChildProcess): Promis
 };
 
 const writeSettings = (path: string, settings: LyingSettings): void => {
-  const lines = Object.entries(settings).map(([key, value]) => `${key} ${value}\n`);
-  writeFileSync(`${path}.new`, lines.join(''));
-  renameSync(`${path}.new`, path);
+  const lines = Object.entries(settings).map(([key, value]) => `${key} ${value}`);
+  writeLines(path, lines);
 };
 
 /** Unmounts lazily: the mount is detached at once, and freed when it is no longer in use. */
@@ -153,13 +151,7 @@ const mountLying = async (
 /** Compiles the file system into `directory`, which the caller removes after the last unmount. */
 export const buildLyingFileSystem = (directory: string): LyingFileSystem => {
   const program = join(directory, 'lying-fs');
-  const args = ['-O1', '-o', program, sourceOf('lying-fs.c'), ...(flagsOfFuse() ?? [])];
-  const built = spawnSync(compilerOf(), [...args, '-lpthread'], { encoding: 'utf8' });
-  if (built.status !== 0)
-    throw new FlockstepError(
-      'E_USAGE',
-      `${compilerOf()} cannot build the lying file system: ${built.error?.message ?? built.stderr}`,
-    );
+  compile('the lying file system', 'lying-fs.c', ['-o', program, ...(flagsOfFuse() ?? [])]);
   let mounts = 0;
   return {
     mount: (options) => {

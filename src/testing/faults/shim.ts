@@ -8,11 +8,10 @@
  *
  * It affects only programs started with its environment, and neither static nor setuid programs.
  */
-import { spawnSync } from 'node:child_process';
-import { readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { FlockstepError, errnoOf } from '../../records/errors.ts';
-import { compilerOf, sourceOf } from './sources.ts';
+import { errnoOf } from '../../records/errors.ts';
+import { compile, hasCompiler, writeLines } from './sources.ts';
 
 export interface Shim {
   /** The variables to add to a program's environment. */
@@ -35,15 +34,9 @@ export interface Shim {
 export const shimMissing = (): string | false =>
   process.platform !== 'linux'
     ? 'the fault shim needs Linux'
-    : spawnSync(compilerOf(), ['--version']).status === 0
+    : hasCompiler()
       ? false
       : 'the fault shim needs a C compiler named cc (or CC)';
-
-const writeRules = (path: string, rules: readonly string[]): void => {
-  // Replace the file atomically, so that a program never reads partial rules.
-  writeFileSync(`${path}.new`, rules.map((rule) => `${rule}\n`).join(''));
-  renameSync(`${path}.new`, path);
-};
 
 const linesOf = (path: string): string[] => {
   try {
@@ -58,20 +51,13 @@ const linesOf = (path: string): string[] => {
 export const buildShim = (directory: string): Shim => {
   const library = join(directory, 'shim.so');
   const rulesFile = join(directory, 'shim-rules');
-  const flags = ['-shared', '-fPIC', '-O1', '-o', library];
-  const args = [...flags, sourceOf('shim.c'), '-ldl', '-lpthread'];
-  const built = spawnSync(compilerOf(), args, { encoding: 'utf8' });
-  if (built.status !== 0)
-    throw new FlockstepError(
-      'E_USAGE',
-      `${compilerOf()} cannot build the fault shim: ${built.error?.message ?? built.stderr}`,
-    );
-  writeRules(rulesFile, []);
+  compile('the fault shim', 'shim.c', ['-shared', '-fPIC', '-o', library, '-ldl']);
+  writeLines(rulesFile, []);
   return {
     environment: { LD_PRELOAD: library, FLOCKSTEP_SHIM: rulesFile },
-    set: (rules) => writeRules(rulesFile, rules),
+    set: (rules) => writeLines(rulesFile, rules),
     alone: (path, rules) => {
-      writeRules(path, rules);
+      writeLines(path, rules);
       return { LD_PRELOAD: library, FLOCKSTEP_SHIM: path };
     },
     struck: (path = rulesFile) => linesOf(`${path}.struck`),

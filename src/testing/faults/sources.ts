@@ -1,8 +1,28 @@
-/** Locates the C sources of the fault tools, and the compiler. */
+/** Builds the fault tools from their C sources, and writes their control files. */
 import { fileURLToPath } from 'node:url';
+import { spawnSync } from 'node:child_process';
+import { renameSync, writeFileSync } from 'node:fs';
+import { FlockstepError } from '../../records/errors.ts';
 
 /** Compiled modules lie in dist/src/testing/faults; the C sources stay in src/testing/faults. */
-export const sourceOf = (name: string): string =>
+const sourceOf = (name: string): string =>
   fileURLToPath(new URL(`../../../../src/testing/faults/${name}`, import.meta.url));
 
-export const compilerOf = (): string => process.env['CC'] ?? 'cc';
+const compilerOf = (): string => process.env['CC'] ?? 'cc';
+
+export const hasCompiler = (): boolean => spawnSync(compilerOf(), ['--version']).status === 0;
+
+/** `what` names the tool in the error. */
+export const compile = (what: string, source: string, flags: readonly string[]): void => {
+  const args = ['-O1', sourceOf(source), ...flags, '-lpthread'];
+  const built = spawnSync(compilerOf(), args, { encoding: 'utf8' });
+  if (built.status === 0) return;
+  const why = built.error?.message ?? built.stderr;
+  throw new FlockstepError('E_USAGE', `${compilerOf()} cannot build ${what}: ${why}`);
+};
+
+/** Replaces the file atomically, so that a tool never reads a part of its lines. */
+export const writeLines = (path: string, lines: readonly string[]): void => {
+  writeFileSync(`${path}.new`, lines.map((line) => `${line}\n`).join(''));
+  renameSync(`${path}.new`, path);
+};
