@@ -91,8 +91,6 @@ export class Agent {
     this.exchanges = new Exchanges(clock);
     this.inbox = new Inbox(clock);
     this.ended = this.ending.promise;
-    forwardAbort(world.leave, this.leaving);
-    forwardAbort(world.now, this.now);
   }
 
   /** False while too many requests are open. The caller should then stop reading lines. */
@@ -191,8 +189,8 @@ export class Agent {
     ];
     const control: MasterControl = {
       drain: this.drain.signal,
-      leave: this.leaving.signal,
-      now: this.now.signal,
+      leave: AbortSignal.any([this.world.leave, this.leaving.signal]),
+      now: AbortSignal.any([this.world.now, this.now.signal]),
       onEvent: (event) => this.forwardEvent(event),
       calls: { procedures, onOpen: (calls) => this.onCallsOpen(calls) },
     };
@@ -369,8 +367,3 @@ export class Agent {
     });
   }
 }
-
-const forwardAbort = (signal: AbortSignal, controller: AbortController): void => {
-  if (signal.aborted) controller.abort(signal.reason);
-  else signal.addEventListener('abort', () => controller.abort(signal.reason), { once: true });
-};

@@ -72,7 +72,7 @@ export class Generation {
 
   /**
    * Resolves when these and all earlier changes are durable, or when the journal has failed: check
-   * `hasEnded`. All commits of one turn get the same promise.
+   * `hasEnded`.
    */
   commit(changes: readonly Change[]): Promise<void> {
     if (this.journal === null || changes.length === 0) return this.written;

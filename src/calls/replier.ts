@@ -58,8 +58,6 @@ export class Replier {
   private expiryAtMs = 0;
   private isDelaying = false;
   private wake: (() => void) | null = null;
-  /** Answers that wait for the same sync. */
-  private decided: { readonly durable: Promise<void>; readonly answers: Answer[] } | null = null;
   private reopened = 0;
 
   constructor(context: ReplierContext) {
@@ -339,30 +337,10 @@ export class Replier {
   private answer(generation: Generation, answer: Answer, pending: readonly PendingEffect[]): void {
     if (answer.changes.length > 0) this.reach('commit.begin');
     const durable = this.commit(generation, answer.changes);
-    if (pending.length > 0) {
-      this.track(this.publishApplied(generation, answer, pending, durable));
-    } else if (this.decided?.durable === durable) this.decided.answers.push(answer);
-    else {
-      this.decided = { durable, answers: [answer] };
-      this.track(this.publishDecided(generation, this.decided));
-    }
+    this.track(this.publishWhenDurable(generation, answer, pending, durable));
   }
 
-  private async publishDecided(
-    generation: Generation,
-    decided: { readonly durable: Promise<void>; readonly answers: readonly Answer[] },
-  ): Promise<void> {
-    await decided.durable;
-    // Later answers must start a new batch.
-    if (this.decided === decided) this.decided = null;
-    for (const answer of decided.answers) {
-      if (generation.hasEnded) return;
-      if (answer.changes.length > 0) this.reach('commit.durable');
-      this.publish(answer);
-    }
-  }
-
-  private async publishApplied(
+  private async publishWhenDurable(
     generation: Generation,
     answer: Answer,
     pending: readonly PendingEffect[],
@@ -370,7 +348,7 @@ export class Replier {
   ): Promise<void> {
     await durable;
     if (generation.hasEnded) return;
-    this.reach('commit.durable');
+    if (answer.changes.length > 0) this.reach('commit.durable');
     for (const each of pending) await applyPending(this.stepContext(generation), each);
     if (!generation.hasEnded) this.publish(answer);
   }

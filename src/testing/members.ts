@@ -1,6 +1,6 @@
 /** The types and member setup that in-memory and real test clusters share. */
 import { FlockstepError } from '../records/errors.ts';
-import { Agent } from '../agent/agent.ts';
+import { Agent, type AgentWorld } from '../agent/agent.ts';
 import type { ItemFiles, AgentChannel } from '../agent/channel.ts';
 import { Cluster, type MemberOptions } from '../agent/cluster.ts';
 import type { Clock } from '../ports/clock.ts';
@@ -12,6 +12,7 @@ import type { MasterPorts } from '../ports/master.ts';
 import type { WorkerPool } from '../ports/workers.ts';
 import type { FaultBounds, FaultPlan, SimulatedWorld } from '../sim/index.ts';
 import { masterOptionsOf } from '../api/defaults.ts';
+import type { AgentMessage } from '../agent/messages.ts';
 
 export interface ClusterOptions {
   readonly masters: number;
@@ -85,21 +86,9 @@ export const enterCluster = (
 ): { channel: DirectChannel; entered: Promise<Cluster> } => {
   const run = (pool: WorkerPool, control: MasterControl): Promise<MasterOutcome> =>
     host.run(async () => runMaster(options, await host.ports(pool), control));
-  const channel = new DirectChannel({
-    toAgent: host.toAgent,
-    toMember: host.toMember,
-    makeAgent: (send) =>
-      new Agent({
-        clock: host.clock,
-        version: 'testing',
-        pid: 1,
-        workers: options.workers,
-        send: (message) => send(JSON.stringify(message)),
-        run,
-        leave: new AbortController().signal,
-        now: new AbortController().signal,
-      }),
-  });
+  const never = new AbortController().signal;
+  const world = { clock: host.clock, version: 'testing', pid: 1, workers: options.workers, run };
+  const channel = new DirectChannel(host, { ...world, leave: never, now: never });
   return { channel, entered: Cluster.enter(channel, host.files, member) };
 };
 
@@ -127,16 +116,14 @@ class DirectChannel implements AgentChannel {
   private onLine: (line: string) => void = () => {};
   private onEnd: (why: string) => void = () => {};
 
-  constructor(parts: {
-    makeAgent: (send: (line: string) => void) => Agent;
-    toAgent: Deliver;
-    toMember: Deliver;
-  }) {
-    this.toAgent = parts.toAgent;
-    this.agent = parts.makeAgent((line) => parts.toMember(() => this.onLine(line)));
-    void this.agent.ended.then((status) =>
-      parts.toMember(() => this.onEnd(`exit status ${status}`)),
-    );
+  constructor({ toAgent, toMember }: MemberHost, world: Omit<AgentWorld, 'send'>) {
+    this.toAgent = toAgent;
+    const send = (message: AgentMessage): void => {
+      const line = JSON.stringify(message);
+      toMember(() => this.onLine(line));
+    };
+    this.agent = new Agent({ ...world, send });
+    void this.agent.ended.then((status) => toMember(() => this.onEnd(`exit status ${status}`)));
   }
 
   send(line: string): void {
