@@ -1,8 +1,11 @@
 /** Rows about the requester, at the levels pure (functions) and memory (the driver over ports in memory). */
+import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { STATUS } from '../../src/calls/index.ts';
 import { rows } from './rows/cli.ts';
 import { halves } from './rows/requester-halves.ts';
 import type { RequesterRow } from './requester-row.ts';
+import { work } from './requester-world.ts';
 import { LEVELS, openWorld } from './requester-worlds.ts';
 
 const runRow = async (row: RequesterRow, level: (typeof LEVELS)[number]): Promise<void> => {
@@ -23,3 +26,20 @@ for (const [group, suffix] of [
       titles.set(key, count);
       test(count === 1 ? key : `${key} ${count}`, () => runRow(row, level));
     }
+
+// A replier does not judge a refused call again while it stays posted.
+for (const level of LEVELS)
+  test(`a call is withdrawn after each DELAY, not only the first (${level})`, async () => {
+    const world = openWorld(level, {});
+    let delays = 0;
+    world.replier.script = ({ steps }) => {
+      if (steps[0]?.step !== 'sequence') return null;
+      delays += 1;
+      return { kind: 'header', status: STATUS.DELAY };
+    };
+    world.call(work('put'));
+    await world.advance(2_000);
+    assert.ok(delays >= 3, `${delays} delays`);
+    assert.deepEqual([...world.lying.keys()], []);
+    await world.close();
+  });

@@ -206,9 +206,9 @@ export const returnToCall = (work: Transition, index: number, out: Outstanding):
 /** Retries with the same bytes and name, in case the request or its answer was lost. */
 export const sendAgain = (work: Transition, index: number, out: Outstanding): void => {
   work.count('repeats');
-  const next = {
+  const next: Outstanding = {
     ...out,
-    resting: false,
+    isBackingOff: false,
     retryAt: work.backOff(out.retries + 1),
     retries: out.retries + 1,
   };
