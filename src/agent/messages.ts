@@ -13,6 +13,7 @@ import {
   type AgentRequest,
 } from '../records/generated/agent-request.ts';
 import type { AgentMessage } from '../records/generated/agent-message.ts';
+import { parseJson } from '../records/text/json.ts';
 
 export type { AgentMessage, AgentRequest };
 
@@ -75,12 +76,8 @@ export const parseRequest = (line: string | null): ParsedRequest => {
     return refused(`longer than ${AGENT_LINE_BYTES_MAX} bytes; for a long text, give a path`);
   const unparsable = whyUnparsable(line);
   if (unparsable !== '') return refused(unparsable);
-  let value: unknown;
-  try {
-    value = JSON.parse(line);
-  } catch {
-    return refused('not JSON');
-  }
+  const value = parseJson(line);
+  if (value === undefined) return refused('not JSON');
   if (typeof value !== 'object' || value === null || Array.isArray(value))
     return refused('not a JSON object');
   const { type, v } = value as { type?: unknown; v?: unknown };

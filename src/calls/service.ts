@@ -7,7 +7,7 @@
  * the first call arrives. A failure here never ends the job: it is logged, and callers get
  * `unknown`.
  */
-import { FlockstepError, messageOf } from '../records/errors.ts';
+import { messageOf, refuseUsage } from '../records/errors.ts';
 import { CREDENTIAL } from './rules/authentication.ts';
 import type { Procedure } from './rules/procedure.ts';
 import type { CallOutcome, Known } from './rules/requester/state.ts';
@@ -145,8 +145,6 @@ export interface CallServiceContext {
   readonly pace?: () => MailPace;
 }
 
-const usage = (text: string): FlockstepError => new FlockstepError('E_USAGE', text);
-
 export const resultOf = (outcome: CallOutcome): CallResult => {
   if (outcome.kind !== 'replied') return outcome;
   const step = outcome.body.results[0];
@@ -208,9 +206,9 @@ export class CallService implements Calls {
   ): Promise<CallResult> {
     const to = this.endpointOf(peer);
     if (typeof args !== 'object' || args === null || Array.isArray(args))
-      throw usage(`arguments of ${procedure} must be an object`);
+      refuseUsage(`arguments of ${procedure} must be an object`);
     if (!PROCEDURE_NAME.test(procedure))
-      throw usage(`${JSON.stringify(procedure)} is not a valid procedure name`);
+      refuseUsage(`${JSON.stringify(procedure)} is not a valid procedure name`);
     if (this.isClosed)
       return { kind: 'refused', status: 'CLOSED', text: 'this master has left its view' };
     try {
@@ -251,13 +249,13 @@ export class CallService implements Calls {
     const { rank, peers } = this.context;
     const isMember = (other: number): boolean => other === rank || peers.ranks.includes(other);
     if (typeof peer === 'number') {
-      if (!isMember(peer)) throw usage(`there is no master ${peer} in this view`);
+      if (!isMember(peer)) refuseUsage(`there is no master ${peer} in this view`);
       return endpointOfRank(peer);
     }
     const named = /^rank-(0|[1-9][0-9]{0,5})$/.exec(peer);
     if (named !== null && !isMember(Number(named[1])))
-      throw usage(`there is no ${peer} in this view`);
-    if (!isEndpoint(peer)) throw usage(`${JSON.stringify(peer)} is not a valid endpoint`);
+      refuseUsage(`there is no ${peer} in this view`);
+    if (!isEndpoint(peer)) refuseUsage(`${JSON.stringify(peer)} is not a valid endpoint`);
     return peer;
   }
 

@@ -11,6 +11,7 @@
  */
 import { hash } from 'node:crypto';
 import { readableVersions } from './legacy/versions.ts';
+import { parseJson } from './text/json.ts';
 
 const DOMAIN = 'flockstep-envelope-v1\0';
 
@@ -91,12 +92,9 @@ export const openText = <T extends { digest: string }>(
   text: string,
   kind: RecordKind<T>,
 ): Opened<T> => {
-  let parsed: unknown;
-  try {
-    parsed = JSON.parse(text);
-  } catch {
+  const parsed = parseJson(text);
+  if (parsed === undefined)
     return { ok: false, reason: text.length === 0 ? EMPTY : 'not whole JSON' };
-  }
   if (typeof parsed !== 'object' || parsed === null) return { ok: false, reason: 'not an object' };
   const schema = (parsed as { schema?: unknown }).schema;
   if (schema !== kind.schema && !readableVersions(kind).includes(schema as string))

@@ -13,6 +13,7 @@ import { isResult, RESULT, type Result } from './generated/result.ts';
 import { lastLineOfCut, tailOf } from './output-cut.ts';
 import { outputLayout } from './output-layout.ts';
 import { lastLine } from './error-text.ts';
+import { parseJson } from './text/json.ts';
 
 export { RESULT, type Result };
 
@@ -216,12 +217,7 @@ export function* linesOfTable(bytes: Uint8Array): Generator<Uint8Array> {
  * covers it.
  */
 export const parseInlineResult = (sealed: string): Result | null => {
-  let value: unknown;
-  try {
-    value = JSON.parse(sealed);
-  } catch {
-    return null;
-  }
+  const value = parseJson(sealed);
   return isResult(value) ? value : null;
 };
 

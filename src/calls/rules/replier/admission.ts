@@ -47,6 +47,7 @@ import {
 import { ACCEPT, STATUS, type Status } from '../status.ts';
 import type { SessionEntry } from './table.ts';
 import { whyUnparsable } from '../wire-text.ts';
+import { parseJson } from '../../../records/text/json.ts';
 
 /** Limit on one sender's published refusals that belong to no slot of its sessions. */
 export const STRAY_REFUSALS_MAX = 8;
@@ -112,12 +113,7 @@ const admitUnread = (state: ReplierState, arrival: Arrival, mailName: MailName):
 const salvage = (text: string): { xid: number; workDigest: string } | null => {
   const nothing = { xid: 0, workDigest: '' };
   if (whyUnparsable(text) !== '') return nothing;
-  let value: unknown;
-  try {
-    value = JSON.parse(text);
-  } catch {
-    return nothing;
-  }
+  const value = parseJson(text);
   if (typeof value !== 'object' || value === null) return nothing;
   const { schema, xid, workDigest } = value as Record<string, unknown>;
   // Never answer a misplaced record of another kind, such as a reply: two repliers could answer
