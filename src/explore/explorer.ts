@@ -150,7 +150,8 @@ export class Explorer {
       const opened = await this.#context.corpus.open({ id, name, adopted: true });
       if ('path' in opened) files.push({ name, path: opened.path });
     }
-    return this.#take(files, source);
+    const kinds = new Map(inputs.map(({ content, finding }) => [content, finding?.kind]));
+    return this.#take(files, source, kinds);
   }
 
   outOf(lease: Lease): string {
@@ -216,7 +217,11 @@ export class Explorer {
     return this.#take(files, 'import');
   }
 
-  async #take(files: readonly LocalFile[], source: 'import' | Remeasured): Promise<boolean> {
+  async #take(
+    files: readonly LocalFile[],
+    source: 'import' | Remeasured,
+    formerKinds?: ReadonlyMap<string, Finding['kind'] | undefined>,
+  ): Promise<boolean> {
     const { children, warn } = this.#context;
     const keeper = this.#keeper;
     if (!keeper.isOpen) await keeper.refresh();
@@ -228,7 +233,13 @@ export class Explorer {
         if (!this.#isDraining) warn(batch.failed);
         return false;
       }
-      await this.#keep(batch.files.map((file) => ({ ...file, source, parent: null })));
+      const candidateOf = (file: MeasuredFile): LocalCandidate => ({
+        ...file,
+        source,
+        parent: null,
+        formerKind: formerKinds?.get(file.content),
+      });
+      await this.#keep(batch.files.map(candidateOf));
       const sound = batch.files.filter(({ finding }) => finding === undefined).length;
       if (source === 'former-finding' && sound > 0)
         warn(`findings that this build runs well join the corpus: ${sound} of ${files.length}`);

@@ -31,7 +31,9 @@ export type NewEntry = Omit<CoverageEntry, 'schema' | 'epoch' | 'number' | 'befo
 
 const segmentOf = (number: number): number => Math.floor((number - 1) / SEGMENT_ENTRIES);
 const firstOf = (segment: number): number => segment * SEGMENT_ENTRIES + 1;
-const pathOf = (epoch: string, number: number): string =>
+export const startsSegment = (number: number): boolean =>
+  number > 1 && number === firstOf(segmentOf(number));
+export const entryPath = (epoch: string, number: number): string =>
   `${layout.coverageSegment(epoch, segmentOf(number))}/${number}.json`;
 
 const list = async ({ directory }: Ports, path: string): Promise<string[]> =>
@@ -65,7 +67,7 @@ export const readEntry = async (
   epoch: string,
   number: number,
 ): Promise<CoverageEntry> => {
-  const path = pathOf(epoch, number);
+  const path = entryPath(epoch, number);
   const entry = await readRecord(ports, path, COVERAGE, BOUND).catch((error: unknown) => {
     if (!isFlockstepError(error) || typeof error.details['reason'] !== 'string') throw error;
     throw damaged(ports, path, error.details['reason']);
@@ -143,15 +145,14 @@ export class CoverageLog {
     const { directory } = this.#ports;
     const epoch = this.#epoch;
     const number = this.map.number + 1;
-    const isFirst = number > 1 && number === firstOf(segmentOf(number));
-    const before = isFirst ? { before: this.map.capture() } : {};
+    const before = startsSegment(number) ? { before: this.map.capture() } : {};
     const body = { schema: COVERAGE.schema, epoch, number, ...entry, ...before };
     const bytes = sealRecord(body);
     const own = { ...body, digest: sealedDigest(bytes) };
     invariant(COVERAGE.is(own), `a written entry can be read: ${COVERAGE.why()}`);
     if (segmentOf(number + 1) !== segmentOf(number))
       await directory.makeDirectory(layout.coverageSegment(epoch, segmentOf(number + 1)));
-    const { outcome } = await directory.createOnce(pathOf(epoch, number), bytes, BOUND);
+    const { outcome } = await directory.createOnce(entryPath(epoch, number), bytes, BOUND);
     if (outcome === 'created') {
       this.map.apply(own);
       return true;

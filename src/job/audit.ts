@@ -26,6 +26,9 @@ import { decodeSnapshot } from '../ledger/rules/snapshot.ts';
 import { latestViewNumber } from '../members/rules/view.ts';
 import { damagedEndings, isEndingsName } from '../ledger/endings.ts';
 import { auditEvidence } from '../proof/evidence.ts';
+import { auditCoverage } from '../explore/audit.ts';
+import { COVERAGE_BYTES_MAX } from '../records/exploration/entry.ts';
+import { COVERAGE } from '../records/generated/coverage.ts';
 import { latestInTables } from './result-tables.ts';
 
 export type Readable = Pick<SharedDirectory, 'readFresh' | 'listFresh' | 'hostPath'>;
@@ -44,6 +47,8 @@ export interface Audit {
   readonly verified: number;
   readonly transactions: number;
   readonly items: number;
+  /** Entries of the coverage log. Present if the job explores. */
+  readonly coverage?: number;
   /** Null if the output directory was not checked. */
   readonly results: number | null;
   readonly findings: readonly (Finding & { readonly root: 'dir' | 'output' })[];
@@ -93,7 +98,12 @@ export const auditDirectory = ({ directory, output }: AuditSources): Audit => {
   findings.push(...evidence.findings, ...evidenceMemberFindings(evidence.records, chain.views));
   const ledger = ledgerOf(directory, epoch, chain.views);
   findings.push(...ledger.findings);
-  const results = output === null ? null : resultsOf(output, epoch, ledger.items);
+  const coverage = auditCoverage(directory, epoch, (path) =>
+    openAt(directory, path, COVERAGE, COVERAGE_BYTES_MAX),
+  );
+  findings.push(...(coverage?.findings ?? []));
+  const kept = coverage?.contents ?? [];
+  const results = output === null ? null : resultsOf(output, epoch, ledger.items, kept);
   return {
     epoch,
     views: chain.views.size,
@@ -101,6 +111,7 @@ export const auditDirectory = ({ directory, output }: AuditSources): Audit => {
     verified: evidence.records.filter(({ verified }) => verified).length,
     transactions: ledger.transactions,
     items: ledger.items.size,
+    ...(coverage === null ? {} : { coverage: coverage.entries }),
     results: results?.count ?? null,
     findings: [
       ...findings.map((finding) => ({ root: 'dir' as const, ...finding })),
@@ -255,11 +266,13 @@ const restoredAt = (
 
 /**
  * Checks each published result against the ledger, and that each done item's result is published.
+ * `kept` are the contents that the coverage log names.
  */
 const resultsOf = (
   output: Readable,
   epoch: string,
   items: Items,
+  kept: Iterable<string>,
 ): { readonly count: number; readonly findings: readonly Finding[] } => {
   const findings: Finding[] = [];
   const visible = new Set<string>();
@@ -297,6 +310,12 @@ const resultsOf = (
   for (const [item, state] of items)
     if (mustBePublished(state) && !visible.has(item))
       findings.push({ path: outputLayout.result(item), text: 'is missing, the ledger says done' });
+  for (const sha256 of kept)
+    if (!exists(sha256))
+      findings.push({
+        path: outputLayout.file(sha256),
+        text: 'is missing, the coverage log has it',
+      });
   return { count: visible.size, findings };
 };
 

@@ -131,9 +131,13 @@ export class JobReader {
     return this.#has('job.json');
   }
 
+  explores(): boolean {
+    return this.#has('coverage');
+  }
+
   /** The totals of an exploration, read anew with each call. Null for any other job. */
   async coverage(): Promise<CoverageTotals | null> {
-    if (!this.#has('coverage')) return null;
+    if (!this.explores()) return null;
     return (await lastEntry(this.ports, this.view.epoch))?.totals ?? NO_TOTALS;
   }
 

@@ -139,6 +139,13 @@ const finalTotals = (root: Frame | null): LedgerCounts | null => {
   return totals === undefined || openCount(totals) + totals.failed > 0 ? null : totals;
 };
 
+/**
+ * An exploration without open items may wait for its fuzzers, or have kept files that are no items
+ * yet. So it is done only if its masters have agreed on that.
+ */
+const isUnfinishedExploration = (job: JobReader, root: Frame | null): boolean =>
+  root !== null && (root.lifecycle !== 'left' || root.stop !== null) && job.explores();
+
 const proofIfReadable = (job: JobReader): Evidence | null => {
   try {
     return job.proof();
@@ -188,9 +195,10 @@ const readProgress = async (job: JobReader, isDiagnosis: boolean): Promise<JobSt
   }));
   const { isIncomplete } = await lastSelection(job.directory, view.epoch);
   const phase = phaseOf({ masters, items, abort });
+  const mayGrow = isIncomplete || diedWhileListing(root) || isUnfinishedExploration(job, root);
   return {
     view,
-    phase: phase === 'done' && (isIncomplete || diedWhileListing(root)) ? 'resumable' : phase,
+    phase: phase === 'done' && mayGrow ? 'resumable' : phase,
     masters,
     absent: phase === 'done' ? [] : absent(),
     items,

@@ -16,6 +16,8 @@ export const outputLayout = {
   files: 'files',
   file: (sha256: string): string => `files/${sha256.slice(0, 2)}/${sha256}`,
   /** The stage of one attempt: its {out} directory, and its sealed result before publication. */
+  /** The default of `--afl-sync`. */
+  afl: 'afl',
   attempt: (item: string, token: number): string =>
     `${STAGE_DIRECTORY}/${item.slice(0, 2)}/${item}-${token}`,
   out: (item: string, token: number): string => `${outputLayout.attempt(item, token)}/out`,

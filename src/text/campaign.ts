@@ -1,5 +1,6 @@
 /** The figures of an exploration as text, for progress, the final report, `status` and `top`. */
 import type { Campaign } from '../records/exploration/entry.ts';
+import type { Status } from '../records/generated/status.ts';
 import { duration, plural } from '../records/text/words.ts';
 
 export const findingsText = ({ crashes, hangs }: Campaign): string =>
@@ -11,8 +12,11 @@ export const campaignBrief = (campaign: Campaign): string => {
   return `${plural(campaign.edges, 'edge')}${findings === 0 ? '' : `, ${plural(findings, 'finding')}`}`;
 };
 
+const fuzzersLine = ({ instances, active, executions }: NonNullable<Status['fuzzers']>): string =>
+  `fuzz   ${active} of ${plural(instances, 'fuzzer')} at work, ${plural(executions, 'execution')}`;
+
 /** Each line has a label of seven columns. */
-export const campaignLines = (campaign: Campaign): string[] => {
+export const campaignLines = (campaign: Campaign, fuzzers?: Status['fuzzers']): string[] => {
   const { edges, kept, discarded, imported, secondsSinceNewEdge: seconds } = campaign;
   const last = seconds === undefined ? '' : `, the last new one ${duration(seconds)} ago`;
   const imports = imported === 0 ? '' : `; ${plural(imported, 'import')}`;
@@ -20,6 +24,7 @@ export const campaignLines = (campaign: Campaign): string[] => {
     `edges  ${edges}${last}`,
     `kept   ${kept} ${kept === 1 ? 'child' : 'children'}, ${discarded} discarded${imports}`,
     `found  ${findingsText(campaign)}`,
+    ...(fuzzers === undefined ? [] : [fuzzersLine(fuzzers)]),
   ];
 };
 

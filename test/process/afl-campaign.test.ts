@@ -106,8 +106,13 @@ test(
     const line = `explore ${HYBRID} --fuzzers 1 ${COMMAND}`;
     const first = job.start(line);
     await until('a crash to be reported', () => job.list('out/crashes').length > 0);
+    assert.match((await job.call(0, 'status out')).stdout, /fuzz +1 of 1 fuzzer at work/);
     await job.call(0, 'stop out');
     assert.equal((await first.ended).status, 75);
+    assert.match(
+      (await job.call(1, 'status out')).stdout,
+      /resumes it\n.* 0 left of[^]*fuzz +0 of 1 fuzzer at work, [1-9]\d+ executions/,
+    );
     assert.deepEqual([job.fuzzers(), job.list('tmp')], [[], []]);
 
     const instance = job.instance('fuzzer-');

@@ -1,7 +1,7 @@
 /** `explore` as a user meets it: engines, `afl-showmap`, findings, figures, and ways to end. */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { contentDigest, type Status } from '../../src/records/index.ts';
@@ -9,7 +9,7 @@ import { openBrowser, openReport } from '../support/browser.ts';
 import { golden, maskRun } from '../support/golden.ts';
 import { isLong } from '../support/long.ts';
 import { parsePrometheus, valueOf } from '../support/prometheus.ts';
-import { askUntil, flockstep, makeGround, reportIn, type Ended } from './cli-helpers.ts';
+import { askUntil, flockstep, makeGround, reportIn, waitUntil, type Ended } from './cli-helpers.ts';
 import { missingPrograms, programPath, repository } from './targets/support.ts';
 
 const skip = missingPrograms({ 'afl-clang-fast': 'afl++', 'afl-showmap': 'afl++', clang: 'clang' });
@@ -122,7 +122,7 @@ test(
     const { campaign, attempts, earlier } = reportIn(again);
     assert.deepEqual([attempts, earlier, campaign?.kept], [1, undefined, 4]);
     assert.equal(job.executions().at(-1), 'A 2 pruned', 'the input of the fixed crash is explored');
-    assert.deepEqual([campaign?.crashes, campaign?.hangs], [2, 1], 'no finding counts twice');
+    assert.deepEqual([campaign?.crashes, campaign?.hangs], [1, 1], 'only open findings count, and each once');
     assert.ok((campaign?.edges ?? 0) > 3, 'the corpus was measured again');
     const { stdout } = await job.call(0, 'results out --findings --columns signal,fixed');
     assert.match(stdout, /^SIGABRT\t\d.*\nSIGSEGV\t-\n-\t-\n$/);
@@ -195,6 +195,32 @@ cp "$2/a.features" "$2/c.features"; echo $$ >"$2/c"`,
   assert.ok(secondsSinceNewEdge >= 4);
   const { stderr } = await job.call(0, `${EXPLORE} --dry-run -- ./executor {} {out}`);
   assert.ok(stderr.includes(`, ${report.remaining} would run`), stderr);
+});
+
+test('after Ctrl-C, an exploration says how to end its commands at once', async (t) => {
+  const job = prepare(t, 'echo began >>marks; exec sleep 600');
+  const run = job.start(`${EXPLORE} -- ./executor {} {out}`);
+  await waitUntil(() => job.executions().length > 0, 'the execution');
+  run.child.kill('SIGINT');
+  await waitUntil(() => run.words().includes('a second Ctrl-C'), 'the hint');
+  run.child.kill('SIGINT');
+  const { status, stderr } = await run.ended;
+  assert.equal(status, 75, stderr);
+  assert.equal(stderr.split('Ctrl-C').length, 2, stderr);
+});
+
+test('verify checks the coverage log, and the files that it names', async (t) => {
+  const job = prepare(t, 'echo 1 >"$2/.features"; echo child >"$2/c"; echo 2 >"$2/c.features"');
+  await job.call(0, `${EXPLORE} -- ./executor {} {out}`);
+  await job.call(0, 'status out');
+  assert.match((await job.call(0, 'verify out')).stdout, / [2-9] coverage records/);
+  const child = contentDigest(Buffer.from('child\n'));
+  rmSync(job.path(`out/files/${child.slice(0, 2)}/${child}`));
+  assert.match((await job.call(1, 'verify out')).stdout, new RegExp(`${child}: is missing`));
+  const [epoch = ''] = readdirSync(job.path('out/.flockstep/epochs'));
+  const entry = job.path(`out/.flockstep/epochs/${epoch}/coverage/0/2.json`);
+  writeFileSync(entry, readFileSync(entry, 'utf8').replace('"kept":1', '"kept":2'));
+  assert.match((await job.call(1, 'verify out')).stdout, /coverage\/0\/2\.json: .*digest/);
 });
 
 const long = { skip: !isLong && 'only in the long form' };

@@ -1,7 +1,8 @@
 /** Lists of features, the verdict on children, and the map that entries add up to. */
 import assert from 'node:assert/strict';
+import { basename } from 'node:path';
 import { test } from 'node:test';
-import { CoverageMap, judge, RANKS, type Candidate } from '../../src/explore/index.ts';
+import { auditCoverage, CoverageMap, judge, RANKS, SEGMENT_ENTRIES, type Candidate } from '../../src/explore/index.ts';
 import { contentDigest, parseFeatures, type CoverageEntry } from '../../src/records/index.ts';
 
 type Policy = Parameters<typeof judge>[2];
@@ -118,17 +119,17 @@ test('a map that is restored from the head of a segment judges like the one that
   assert.deepEqual(ranksIn(commit(restored, again, { reserveRoom: 9 })), { z: RANKS.edge });
 });
 
-test('a finding that another build runs well becomes an item, and no other one counts again', () => {
+test('a finding that another build runs well becomes an item, and is counted no more', () => {
   const map = new CoverageMap();
   commit(map, [child('fixed', '1,!crash'), child('dull', '2,!hang'), child('open', '3,!crash')]);
   commit(map, [], {}, { program: 'other' });
   const entry = commit(map, [
     child('fixed', '1,4', 'former-finding'),
-    child('dull', '1', 'former-finding'),
+    { ...child('dull', '1', 'former-finding'), formerKind: 'hang' },
     child('open', '3,!crash', 'former-finding'),
   ]);
   assert.deepEqual(ranksIn(entry), { fixed: RANKS.edge, dull: RANKS.nothing });
-  assert.deepEqual([map.hasEdge(4), map.totals.crashes, map.totals.hangs], [true, 2, 1]);
+  assert.deepEqual([map.hasEdge(4), map.totals.crashes, map.totals.hangs], [true, 1, 0]);
 });
 
 test('another coverage build empties the map until the corpus is measured again', () => {
@@ -143,4 +144,26 @@ test('another coverage build empties the map until the corpus is measured again'
     inputs.map(({ name, rank, finding }) => [name, rank, finding?.kind]),
     [['count', undefined, 'crash']],
   );
+});
+
+test('the audit of the log finds a gap, a repeated feature and a wrong head of a segment', () => {
+  const map = new CoverageMap();
+  const entries = Array.from({ length: SEGMENT_ENTRIES + 1 }, (_, edge) =>
+    commit(map, [child(`${edge}`, `${edge}`)], {}, edge === SEGMENT_ENTRIES ? { before: map.capture() } : {}),
+  );
+  const faultWith = (number: number, change: Partial<CoverageEntry> | null): string | undefined => {
+    const listFresh = (path: string): string[] =>
+      path.endsWith('/coverage') ? ['0'] : entries.map((entry) => `${entry.number}.json`);
+    const open = (path: string): CoverageEntry | null => {
+      const entry = entries[Number.parseInt(basename(path), 10) - 1] as CoverageEntry;
+      return entry.number === number ? change && { ...entry, ...change } : entry;
+    };
+    const [finding] = auditCoverage({ listFresh }, '', open)?.findings ?? [];
+    return finding && `${basename(finding.path)} ${finding.text}`;
+  };
+  assert.equal(faultWith(1, {}), undefined);
+  assert.match(faultWith(7, null) ?? '', /^7.json is missing/);
+  assert.match(faultWith(7, { number: 8 }) ?? '', /^7.json says another number/);
+  assert.match(faultWith(7, { features: [0] }) ?? '', /^7.json claims a feature/);
+  assert.match(faultWith(7, { features: [] }) ?? '', /^257.json lacks the state/);
 });

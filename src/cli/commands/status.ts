@@ -11,7 +11,8 @@ import { statusBeforeJob, statusWithAllocations } from '../../text/allocations.t
 import { isPausedInQueue } from '../steering/queued.ts';
 import { StatusFollower } from '../submit/follower.ts';
 import { findJob, openJob, type JobReader } from '../../job/open.ts';
-import { placeOfJob } from '../../job/locate.ts';
+import { FuzzerReader } from '../../job/fuzzers.ts';
+import { placeOfJob, type JobPlace } from '../../job/locate.ts';
 import { namedPlace, type Parsed } from '../flags/parse.ts';
 import { readState } from '../../job/state.ts';
 import { printRecord } from '../output.ts';
@@ -35,27 +36,29 @@ const openUnlessQueued = async (dir: string): Promise<JobReader | null> => {
   return lastSubmissionNumber(directory) > 0 ? null : openJob(directory, 'status');
 };
 
-export const printStatus = async (dir: string, isJson: boolean): Promise<number> => {
+export const printStatus = async ({ dir, output }: JobPlace, isJson: boolean): Promise<number> => {
   const job = await openUnlessQueued(dir);
   const isPaused = job === null && (await isPausedInQueue(openCoordinationForReading(dir)));
   const record = job === null ? statusBeforeJob(isPaused) : statusOf(await readState(job));
-  return print(statusWithAllocations(record, await readAllocations(dir)), isJson);
+  const withFuzzers = await new FuzzerReader(output).addTo(record);
+  return print(statusWithAllocations(withFuzzers, await readAllocations(dir)), isJson);
 };
 
 /** Prints one record a second for `top`, until standard input is closed. */
-const follow = async (dir: string): Promise<number> => {
+const follow = async ({ dir, output }: JobPlace): Promise<number> => {
   await openUnlessQueued(dir);
   const follower = new StatusFollower(dir);
+  const fuzzers = new FuzzerReader(output);
   process.stdin.resume().once('end', () => process.exit(0));
   for (;;) {
     await follower.poll();
-    await print(follower.status, true);
+    await print(await fuzzers.addTo(follower.status), true);
     await sleep(FOLLOW_INTERVAL_MS);
   }
 };
 
 export const status = async (parsed: Parsed): Promise<number> => {
-  const { dir } = placeOfJob(parsed.operands[0], namedPlace(parsed));
+  const place = placeOfJob(parsed.operands[0], namedPlace(parsed));
   const { values } = parsed;
-  return values.follow === true ? follow(dir) : printStatus(dir, values.json === true);
+  return values.follow === true ? follow(place) : printStatus(place, values.json === true);
 };

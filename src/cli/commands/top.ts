@@ -213,7 +213,7 @@ export const top = async (parsed: Parsed): Promise<number> => {
   const place = placeOfJob(parsed.operands[0], namedPlace(parsed));
   const isTerminal = process.stdin.isTTY && process.stdout.isTTY && process.env['TERM'] !== 'dumb';
   if (isTerminal) return live(place, parsed.values['cluster-key']);
-  const exitCode = await printStatus(place.dir, false);
+  const exitCode = await printStatus(place, false);
   await printMessage(
     'flockstep: top needs a terminal that can move its cursor: this is the state once\n',
   );

@@ -31,7 +31,7 @@ const recordOf = (audit: Audit): Verification => {
 };
 
 const textOf = (record: Verification, roots: Readonly<Record<string, string>>): string => {
-  const { views, evidence, verified, transactions, items, results, findings } = record;
+  const { views, evidence, verified, transactions, items, coverage, results, findings } = record;
   const shown = findings.slice(0, FINDINGS_SHOWN);
   const more = record.findingsCount - shown.length;
   const checked = [
@@ -39,6 +39,7 @@ const textOf = (record: Verification, roots: Readonly<Record<string, string>>): 
     `${plural(evidence, 'evidence record')} (${verified} verified)`,
     plural(transactions, 'transaction'),
     plural(items, 'item'),
+    ...(coverage === undefined ? [] : [plural(coverage, 'coverage record')]),
     results === null ? 'results not checked' : plural(results, 'result'),
   ].join(', ');
   const verdict =

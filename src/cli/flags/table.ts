@@ -549,7 +549,7 @@ export const COMMANDS: readonly CommandSpec[] = [
     name: 'verify',
     summary: 'check all records of a job again, offline',
     description: paragraphs(`
-      Checks the evidence of the proofs, the chain of views and every ledger transaction. If the
+      Checks the evidence of the proofs, the views, the ledger and the coverage log. If the
       output directory is named, also every result. Writes nothing. A running job may appear
       unfinished.
 

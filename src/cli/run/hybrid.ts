@@ -2,6 +2,7 @@
 import { join, resolve } from 'node:path';
 import type { ExploreOptions } from '../../records/exploration/options.ts';
 import { FlockstepError } from '../../records/errors.ts';
+import { outputLayout } from '../../records/output-layout.ts';
 import { FUZZER } from '../../workers/afl/fuzzer.ts';
 import { findProgram } from '../../workers/command/check.ts';
 import type { FlagValues } from '../flags/flags.ts';
@@ -33,7 +34,7 @@ export const hybridOf = (
     if (missing !== '') usage(`--fuzzers: ${missing}; it comes with AFL++`);
   }
   const hybrid = {
-    sync: resolve(sync ?? join(settings.output, 'afl')),
+    sync: resolve(sync ?? join(settings.output, outputLayout.afl)),
     fuzzers: fuzzers ?? 0,
     sharesHost: settings.parent !== null || tasksHere(process.env, placementOf(process.env)) > 1,
     fuzzerOptions,

@@ -45,7 +45,7 @@ import { processorsHere } from './processors.ts';
 import { checkResources } from './resources.ts';
 import { settingsOf, type Settings } from './settings.ts';
 import { guardEventLoop, silenceMsOf } from '../guard.ts';
-import { stopRequests } from '../signals.ts';
+import { stopRequests, type StopRequests } from '../signals.ts';
 import { EndedItems, type OutputWishes } from './ended-items.ts';
 import { SharedTerminal, hasColour, modeOf, progressOn } from './terminal.ts';
 import { workingDirectory } from '../../fs/process/raw-bytes.ts';
@@ -169,6 +169,12 @@ const monitoringOf = (
     ? new MetricsAndNotify(flags, settings, (line) => terminal.write(line))
     : null;
 
+const CTRL_C_HINT = 'a second Ctrl-C ends the running commands at once';
+
+/** Of the masters that one `run` has started, only the first says so. */
+const awaitsSecondCtrlC = ({ quiet, parent, master }: Settings, stop: StopRequests): boolean =>
+  stop.drain.reason === 'SIGINT' && !stop.now.aborted && !quiet && (parent === null || master.rank === 0);
+
 /** Lets a caller take part in the life of the one master of this process. */
 interface MasterHooks {
   readonly around?: (run: MasterRunner) => MasterRunner;
@@ -213,6 +219,7 @@ const runOne = async (
       onRan: (durationMs) => figures?.onRan(durationMs),
       onEvent: (event) => {
         progress.onEvent(event);
+        if (event.kind === 'draining' && awaitsSecondCtrlC(settings, stop)) progress.print(CTRL_C_HINT);
         endedItems?.onEvent(event);
         notes.onEvent(event);
         figures?.onEvent(event);

@@ -4,6 +4,7 @@
  *
  * The map has a fixed size. Besides it, the state has 8 bytes for each kept file and each finding.
  */
+import { isDeepStrictEqual } from 'node:util';
 import { deflateRawSync, inflateRawSync } from 'node:zlib';
 import {
   NO_TOTALS,
@@ -86,6 +87,17 @@ export class CoverageMap {
       isStale,
       ...(end === undefined ? {} : { end }),
     };
+  }
+
+  /** Compares through a restored copy, because another version of zlib may deflate differently. */
+  isCapturedBy(before: Before): boolean {
+    const restored = new CoverageMap();
+    try {
+      restored.#restore(before);
+    } catch {
+      return false;
+    }
+    return isDeepStrictEqual(restored.capture(), this.capture());
   }
 
   #restore(before: Before): void {

@@ -26,6 +26,7 @@ export const RANKS = { edge: 0, count: 1, signature: 2, nothing: 3 } as const;
 
 /** Further findings of a kind are discarded. These are the limits of AFL++. */
 const FINDINGS_MAX = { crash: 10_000, hang: 512 };
+const COUNTERS = { crash: 'crashes', hang: 'hangs' } as const;
 
 export interface Candidate extends Measurement, Pick<KeptInput, 'content' | 'name' | 'bytes'> {
   readonly parent: string | null;
@@ -34,6 +35,8 @@ export interface Candidate extends Measurement, Pick<KeptInput, 'content' | 'nam
    * has crashed or hung another program.
    */
   readonly source: KeptInput['source'] | 'again' | 'former-finding';
+  /** What a former finding was counted as. */
+  readonly formerKind?: Finding['kind'] | undefined;
 }
 
 const STORED_SOURCES: Readonly<Record<Candidate['source'], KeptInput['source']>> = {
@@ -86,7 +89,10 @@ class Draft {
 
   /** Its content is known, so no child would ever lead to the code behind a fixed bug. */
   #takeFormerFinding(candidate: Candidate): void {
-    if (candidate.finding !== undefined) return;
+    const { finding, formerKind = 'crash' } = candidate;
+    if (finding !== undefined) return;
+    // A dropped root and its successor may both report the same file.
+    this.totals[COUNTERS[formerKind]] = Math.max(0, this.totals[COUNTERS[formerKind]] - 1);
     const rank = this.#rankOf(candidate.features) ?? RANKS.nothing;
     this.#cover(candidate.features);
     this.#keep(candidate, { rank });
@@ -107,7 +113,7 @@ class Draft {
   /** The features of a finding stay out of the map, so that a passing input with them is still new. */
   #takeFinding(candidate: Candidate, finding: Finding, isKnown: boolean): void {
     const signature = findingSignature(finding, candidate);
-    const counter = finding.kind === 'crash' ? 'crashes' : 'hangs';
+    const counter = COUNTERS[finding.kind];
     const isNew =
       !this.#signatures.has(signature) &&
       !this.#map.hasFinding(signature) &&
