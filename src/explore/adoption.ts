@@ -3,7 +3,8 @@
  *
  * To add an item, a master must have read the log of its shard. If all masters added all their
  * children, each would read every transaction of the job. So a busy master adds only those of its
- * own shards and defers the others, and root adds whatever it reads in the coverage log.
+ * own shards and defers the others, and root adds whatever it reads in the coverage log. That
+ * takes seconds, so a master also adds a child with a new edge if it has no such item to run.
  *
  * Guarantee: a master adds what it has deferred before it is idle or leaves, so the end of a job
  * never depends on root's reading. If it is lost, root reads its entries in the next view.
@@ -12,6 +13,7 @@ import type { Ledger } from '../ledger/ledger.ts';
 import { shardOf } from '../ledger/rules/ledger.ts';
 import type { NewItem } from '../ledger/rules/requests.ts';
 import type { KeptInput } from '../records/exploration/entry.ts';
+import { RANKS } from './rules/judge.ts';
 
 export interface AdoptionContext {
   readonly ledger: Ledger;
@@ -52,10 +54,13 @@ export class Adoption {
     if (this.#isUrgent) return this.addAll(inputs);
     const { ledger } = this.#context;
     const shards = ledger.states().length;
-    const isOwn = ({ item }: NewItem): boolean => ledger.owners.isOwn(shardOf(item, shards));
+    const isRunHere = ({ rank }: NewItem): boolean =>
+      rank === RANKS.edge && !ledger.claims.hasFirstRank();
+    const isDue = (each: NewItem): boolean =>
+      ledger.owners.isOwn(shardOf(each.item, shards)) || isRunHere(each);
     const items = itemsOf(inputs);
-    this.#deferred.push(...items.filter((item) => !isOwn(item)));
-    return this.#add(items.filter(isOwn));
+    this.#deferred.push(...items.filter((item) => !isDue(item)));
+    return this.#add(items.filter(isDue));
   }
 
   /** Starts adding the deferred items if they may not wait any longer. Otherwise returns null. */

@@ -8,7 +8,7 @@ import { invariant } from '../records/assert.ts';
 import type { Clock } from '../ports/clock.ts';
 import { HostHealth, type Failure } from './rules/host-health.ts';
 import { lossesAlone } from './rules/lease.ts';
-import { inStartOrder, sharesOf } from './rules/order.ts';
+import { inStartOrder, priorityOf, sharesOf } from './rules/order.ts';
 import { Draft, claimableIn, type Choice, type ShardState } from './rules/ledger.ts';
 import { REQUEST_OPERATIONS_MAX, type Outcome, type Request } from './rules/requests.ts';
 import type { ItemState, Lease } from '../records/items/item.ts';
@@ -143,6 +143,20 @@ export class Claims {
     return has;
   }
 
+  /** Whether a preferred shard has an item of rank 0, which no item of another shard precedes. */
+  hasFirstRank(): boolean {
+    const { owners } = this.context;
+    const isWanted = this.choiceOf('any');
+    return owners.inOrder.some(
+      (log) => owners.prefers(log.state.shard) && this.startsWithFirstRank(log, isWanted),
+    );
+  }
+
+  private startsWithFirstRank({ state }: ShardLog, isWanted: Choice): boolean {
+    const [first] = new Draft(state, this.context.incarnation).pending(isWanted);
+    return first !== undefined && priorityOf(first[1]).rank === 0;
+  }
+
   /**
    * The preferred shards that may have a claimable item or, if there are none, the other shards
    * that may.
@@ -236,7 +250,8 @@ export class Claims {
     const preferred = logs.filter(
       (log) => this.context.owners.prefers(log.state.shard) && claimable(log, 1) > 0,
     );
-    if (preferred.length > 0) return preferred;
+    if (preferred.length > 0)
+      return [...preferred, ...(await this.betterThan(preferred, isWanted))];
     const found: ShardLog[] = [];
     let open = count;
     for (const log of this.nearestFirst(logs)) {
@@ -253,6 +268,21 @@ export class Claims {
       break;
     }
     return found;
+  }
+
+  /**
+   * Another shard with an item of rank 0, if the preferred ones have none. Its owner may learn of
+   * the item only seconds later. The choice rests on what this master has read anyway, so it follows
+   * no further log.
+   */
+  private async betterThan(preferred: readonly ShardLog[], isWanted: Choice): Promise<ShardLog[]> {
+    const hasFirstRank = (log: ShardLog): boolean => this.startsWithFirstRank(log, isWanted);
+    if (preferred.some(hasFirstRank)) return [];
+    for (const log of this.context.owners.inOrder.filter(hasFirstRank)) {
+      await log.refresh();
+      if (hasFirstRank(log)) return [log];
+    }
+    return [];
   }
 
   private get isLargeView(): boolean {

@@ -16,7 +16,9 @@ export const isBatchable = (
   request: Request,
   { batchesFailures: failuresWait = false }: Pick<LedgerOptions, 'batchesFailures'>,
 ): boolean => {
-  if (request.kind === 'add') return request.items.every(({ adopted }) => adopted);
+  // A worker waits for the children of an exploration, which have ranks.
+  if (request.kind === 'add')
+    return request.items.every(({ adopted, rank }) => adopted && rank === undefined);
   if (request.kind === 'fail') return failuresWait;
   return ['commit', 'complete', 'finish'].includes(request.kind);
 };

@@ -35,7 +35,10 @@ export interface PrefetchContext {
   readonly clock: Pick<Clock, 'now'>;
   readonly workers: number;
   readonly asksServer: () => boolean;
-  /** Nothing is taken ahead, because a free worker may lack the resources for the next item. */
+  /**
+   * Nothing is taken ahead, because a free worker may lack the resources for the next item, or each
+   * result may bring a better one.
+   */
   readonly isDisabled?: boolean;
   /** The number of masters in the view. */
   readonly masters: () => number;

@@ -110,7 +110,7 @@ export class Work {
       clock: context.clock,
       workers: context.pool.size,
       asksServer: context.asksServer ?? (() => false),
-      isDisabled: this.admission !== null,
+      isDisabled: this.admission !== null || context.explorer !== undefined,
       masters: () => context.ledger.owners.masters,
       pending: () => context.ledger.counts().pending,
     });

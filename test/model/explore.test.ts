@@ -51,6 +51,7 @@ class Campaign {
   start(client: number, { options, onEntry = (link) => link() }: Plan): Started {
     const started: Started = startMaster(this.#world, {
       client,
+      workers: options.workers ?? 2,
       options: { explore: EXPLORE, renewIntervalMs: 0, ...options },
       command: (input, { item, token }) =>
         this.#execute(Buffer.from(input).toString(), `${item}-${token}`),
@@ -60,12 +61,16 @@ class Campaign {
   }
 
   /** A node leads to its children and to those of its sibling, so that masters race for them. */
+  childrenOf = (node: number): number[] => {
+    const sibling = node === 0 ? 0 : node + (node % 2 === 1 ? 1 : -1);
+    const reached = [node, sibling].flatMap((each) => [2 * each + 1, 2 * each + 2]);
+    return [...reached, node].filter((each) => each < this.#nodes);
+  };
+
   #execute(text: string, batch: string): { durationMs: number } {
     const node = Number.parseInt(text, 10);
     this.executed.push(node);
-    const sibling = node === 0 ? 0 : node + (node % 2 === 1 ? 1 : -1);
-    const reached = [node, sibling].flatMap((each) => [2 * each + 1, 2 * each + 2]);
-    const children = [...reached, node].filter((each) => each < this.#nodes);
+    const children = this.childrenOf(node);
     this.#outs.set(batch, [text, ...children.map((each) => `${each} ${++this.#made}`)]);
     return { durationMs: this.#durationMs };
   }
@@ -270,3 +275,25 @@ test('P-194: workers go on while children wait for a valid proof, and no child i
     assert.equal(kept(), keptBefore);
     await campaign.assertComplete([root]);
   }));
+
+const RUNGS = 10;
+const DULL = -1;
+
+for (const size of [1, 2])
+  test(`with ${size} masters, a child with a new edge runs before the waiting items`, () =>
+    simulate({ seed: 1, clients: size }, async (world) => {
+      // Each rung of a ladder leads to the next, and to children that lead nowhere and rank last.
+      const campaign = new Campaign(world, RUNGS, 200);
+      campaign.childrenOf = (node) =>
+        node === DULL ? [] : [node + 1, ...Array<number>(12).fill(DULL)];
+      const options = { size, workers: 1, explore: { ...EXPLORE, keep: 'all' as const } };
+      const masters = Array.from({ length: size }, (_, rank) =>
+        campaign.start(rank, { options: { ...options, rank } }),
+      );
+      await world.until(() => campaign.executed.includes(RUNGS), 60_000, 'the last rung');
+      // A simulated worker takes its next item while the children of its last one are judged.
+      const { length } = campaign.executed;
+      assert.ok(length <= 2.5 * size * RUNGS, `${length} executions`);
+      for (const { drain } of masters) drain.abort();
+      await Promise.all(masters.map(({ exit }) => exit));
+    }));
