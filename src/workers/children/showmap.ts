@@ -71,14 +71,21 @@ const failure = (why: string): Unmeasured => ({
   failed: boundedText(`${SHOWMAP} could not measure with --coverage: ${why}`),
 });
 
-const start = ({ argv, hangMs }: CoverageBuild, batch: ShowmapBatch): Child => {
+/** Made once, because reading the environment is slow. */
+let environment: NodeJS.ProcessEnv | undefined;
+
+const makeEnvironment = (): NodeJS.ProcessEnv => {
   const inherited = Object.entries(exactEnvironment()).filter(([name]) => !WITHHELD.test(name));
+  return { ...Object.fromEntries(inherited), AFL_PRINT_FILENAMES: '1' };
+};
+
+const start = ({ argv, hangMs }: CoverageBuild, batch: ShowmapBatch): Child => {
   const files = ['-i', batch.inputs, '-o', batch.maps, '-H', batch.current];
   return new Child(SHOWMAP, ['-r', '-t', `${hangMs}`, ...files, '--', ...argv], {
     // Its own process group, so that the terminal's INT lets it finish like a command.
     detached: true,
     stdio: ['ignore', 'pipe', 'ignore'],
-    env: { ...Object.fromEntries(inherited), AFL_PRINT_FILENAMES: '1' },
+    env: (environment ??= makeEnvironment()),
     pipeWaitMs: () => PIPE_WAIT_MS,
   });
 };
