@@ -183,11 +183,19 @@ export class Work {
   }
 
   /**
+   * An exploration claims one item for each result. The claim lets that result reach the ledger
+   * first, so that both share a transaction.
+   */
+  private get mayDelayRequests(): boolean {
+    return (this.isBusy || (this.judging !== null && this.claiming)) && !this.backlog.isQueuing;
+  }
+
+  /**
    * How long a ledger request may wait for others to share its transaction. Longer while more
    * results are due.
    */
   get batchDelayMs(): number {
-    if (!this.isBusy || this.backlog.isQueuing) return 0;
+    if (!this.mayDelayRequests) return 0;
     return this.hasSteadyQueue ? this.prefetch.batchMs : BATCH_DELAY_MS;
   }
 
@@ -359,7 +367,7 @@ export class Work {
       this.starting += 1;
       this.track(this.startIfAdmitted(worker, lease).finally(() => (this.starting -= 1)));
     }
-    if (!this.isBusy || this.backlog.isQueuing) this.context.ledger.batch.flush();
+    if (!this.mayDelayRequests) this.context.ledger.batch.flush();
     this.releaseSurplus();
     if (mayStart && !this.frozen && !this.claiming) this.claimMore(limit);
   }
@@ -457,6 +465,7 @@ export class Work {
   private async claim(count: number, filter: ClaimFilter): Promise<void> {
     const { ledger, clock } = this.context;
     if (filter === 'too-large') return this.admission?.failTooLarge(this.outcome);
+    if (this.judging !== null) await clock.sleep(1);
     const beganMs = clock.now();
     const leases = await ledger.claim(count, filter, count > this.context.pool.size);
     this.prefetch.noteClaim(clock.now() - beganMs);
