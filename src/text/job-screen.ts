@@ -179,7 +179,9 @@ export const jobLines = (screen: JobScreen, size: Size): Line[] => {
   const top: Line[] = [
     ...headLines(status, columns),
     { text: progressLine(status), how: 'green' },
-    ...(status.campaign ? campaignLines(status.campaign, status.fuzzers) : []).map((text) => ({ text })),
+    ...(status.campaign ? campaignLines(status.campaign, status.fuzzers) : []).map((text) => ({
+      text,
+    })),
     ...endLines(screen),
     ...absentLines(status)
       .slice(0, ABSENT_LINES_MAX)

@@ -163,7 +163,9 @@ export const statusText = (status: Status, columns: number): string => {
     headline(status),
     itemsLine(status),
     ...outsideLines(status.items).map((line) => `         ${line}`),
-    ...(status.campaign ? campaignLines(status.campaign, status.fuzzers) : []).map((line) => `  ${line}`),
+    ...(status.campaign ? campaignLines(status.campaign, status.fuzzers) : []).map(
+      (line) => `  ${line}`,
+    ),
     ...queue,
     `  lock   ${lockText(proof)}`,
     ...(abort === null ? [] : [`  ended  by master ${abort.rank}, ${abort.code}: ${abort.text}`]),

@@ -122,7 +122,11 @@ test(
     const { campaign, attempts, earlier } = reportIn(again);
     assert.deepEqual([attempts, earlier, campaign?.kept], [1, undefined, 4]);
     assert.equal(job.executions().at(-1), 'A 2 pruned', 'the input of the fixed crash is explored');
-    assert.deepEqual([campaign?.crashes, campaign?.hangs], [1, 1], 'only open findings count, and each once');
+    assert.deepEqual(
+      [campaign?.crashes, campaign?.hangs],
+      [1, 1],
+      'only open findings count, and each once',
+    );
     assert.ok((campaign?.edges ?? 0) > 3, 'the corpus was measured again');
     const { stdout } = await job.call(0, 'results out --findings --columns signal,fixed');
     assert.match(stdout, /^SIGABRT\t\d.*\nSIGSEGV\t-\n-\t-\n$/);

@@ -2,7 +2,14 @@
 import assert from 'node:assert/strict';
 import { basename } from 'node:path';
 import { test } from 'node:test';
-import { auditCoverage, CoverageMap, judge, RANKS, SEGMENT_ENTRIES, type Candidate } from '../../src/explore/index.ts';
+import {
+  auditCoverage,
+  CoverageMap,
+  judge,
+  RANKS,
+  SEGMENT_ENTRIES,
+  type Candidate,
+} from '../../src/explore/index.ts';
 import { contentDigest, parseFeatures, type CoverageEntry } from '../../src/records/index.ts';
 
 type Policy = Parameters<typeof judge>[2];
@@ -149,7 +156,12 @@ test('another coverage build empties the map until the corpus is measured again'
 test('the audit of the log finds a gap, a repeated feature and a wrong head of a segment', () => {
   const map = new CoverageMap();
   const entries = Array.from({ length: SEGMENT_ENTRIES + 1 }, (_, edge) =>
-    commit(map, [child(`${edge}`, `${edge}`)], {}, edge === SEGMENT_ENTRIES ? { before: map.capture() } : {}),
+    commit(
+      map,
+      [child(`${edge}`, `${edge}`)],
+      {},
+      edge === SEGMENT_ENTRIES ? { before: map.capture() } : {},
+    ),
   );
   const faultWith = (number: number, change: Partial<CoverageEntry> | null): string | undefined => {
     const listFresh = (path: string): string[] =>

@@ -173,7 +173,10 @@ const CTRL_C_HINT = 'a second Ctrl-C ends the running commands at once';
 
 /** Of the masters that one `run` has started, only the first says so. */
 const awaitsSecondCtrlC = ({ quiet, parent, master }: Settings, stop: StopRequests): boolean =>
-  stop.drain.reason === 'SIGINT' && !stop.now.aborted && !quiet && (parent === null || master.rank === 0);
+  stop.drain.reason === 'SIGINT' &&
+  !stop.now.aborted &&
+  !quiet &&
+  (parent === null || master.rank === 0);
 
 /** Lets a caller take part in the life of the one master of this process. */
 interface MasterHooks {
@@ -219,7 +222,8 @@ const runOne = async (
       onRan: (durationMs) => figures?.onRan(durationMs),
       onEvent: (event) => {
         progress.onEvent(event);
-        if (event.kind === 'draining' && awaitsSecondCtrlC(settings, stop)) progress.print(CTRL_C_HINT);
+        if (event.kind === 'draining' && awaitsSecondCtrlC(settings, stop))
+          progress.print(CTRL_C_HINT);
         endedItems?.onEvent(event);
         notes.onEvent(event);
         figures?.onEvent(event);
