@@ -73,7 +73,7 @@ export type { Mark, Procedure, ProcedureOutcome } from './rules/procedure.ts';
 export { admit, refusalWithdrawn, STRAY_REFUSALS_MAX } from './rules/replier/admission.ts';
 export { headerRefused } from './rules/replier/answers.ts';
 export { endClient } from './rules/replier/clients.ts';
-export { abandon, applied, doubt, feed, finish, nextStep } from './rules/replier/execution.ts';
+export { applied, feed, finish, nextStep } from './rules/replier/execution.ts';
 export {
   commitLine,
   COMPACTION_BYTES_MIN,

@@ -9,7 +9,6 @@
  * thread pool, so a disk that turns slow blocks the master for one sync.
  */
 import {
-  close,
   constants,
   fdatasync,
   fdatasyncSync,

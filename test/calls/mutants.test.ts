@@ -27,6 +27,7 @@ import {
 } from '../../src/calls/index.ts';
 import { type Call, isStepSequence, type StepSequence } from '../../src/records/index.ts';
 import * as replier from '../../src/calls/index.ts';
+import * as execution from '../../src/calls/rules/replier/execution.ts';
 import { PureWorld, type Functions } from './pure-world.ts';
 import { openWorld } from './requester-worlds.ts';
 import { rows as requesterRows } from './rows/cli.ts';
@@ -372,7 +373,7 @@ const MUTANTS: readonly { bug: string; wrapped: Wrapped; fails: readonly string[
 const runRow = async (name: string, wrapped: Wrapped): Promise<void> => {
   const row = replierRows.find((each) => each.name === name);
   if (row === undefined) throw new Error(`there is no row ${name}`);
-  await row.run(new PureWorld({ ...replier, ...wrapped }, row.options));
+  await row.run(new PureWorld({ ...replier, ...execution, ...wrapped }, row.options));
 };
 
 for (const { bug, wrapped, fails } of MUTANTS)

@@ -19,6 +19,7 @@ import {
   type Change,
 } from '../../src/calls/index.ts';
 import type * as Calls from '../../src/calls/index.ts';
+import type * as Execution from '../../src/calls/rules/replier/execution.ts';
 import { journalEffects, testProcedures } from './procedures.ts';
 import {
   REPLIER,
@@ -32,7 +33,7 @@ import {
   type WorldOptions,
 } from './world.ts';
 
-export type Functions = typeof Calls;
+export type Functions = typeof Calls & typeof Execution;
 
 interface Mail {
   readonly from: string;

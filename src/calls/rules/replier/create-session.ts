@@ -7,7 +7,6 @@
  * the client and the session.
  */
 import { hash } from 'node:crypto';
-import { result } from './answers.ts';
 import {
   endClient,
   hex8,
