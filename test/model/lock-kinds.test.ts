@@ -117,6 +117,18 @@ for (const kind of LOCK_KINDS) {
     }));
 }
 
+// A broken mount fails both checks, so each would hide the absence of the other.
+for (const name of ['race', 'holder'])
+  test(`P-105: two winners of the ${name}'s name alone are refused`, () => {
+    const epoch = 'e'.repeat(64);
+    const path = `epochs/${epoch}/cluster.1.0-${name}`;
+    return inWorld([{ mode: 'always-grant', kinds: ['names'], path }], async (world) => {
+      const options = { size: 2, lock: 'names', epoch } as const;
+      const masters = [0, 1].map((rank) => start(world, rank, { ...options, rank }));
+      expectEnded(await Promise.all(masters), 65, NAME_WON_TWICE);
+    });
+  });
+
 test('P-104: auto keeps flock where it works', () =>
   inWorld([], async (world) => expectDone(await found(world, 'auto', 'auto'), 'flock')));
 
