@@ -74,11 +74,13 @@ describe('runs under faults of the field', { skip: shimMissing, concurrency: 3 }
   });
 
   it('row 6: no locks available after a while: every master says so, and a later run goes on', async (test) => {
-    const ground = makeGround(test, 60);
+    // A shard's lock is taken only now and then (P-51). On a busy machine, 60 items can need just 12 calls.
+    const items = 240;
+    const ground = makeGround(test, items);
     const rulesFile = join(ground.path, 'rules');
     const rules = ['flock fail ENOLCK 12+ /locks/ lock-process-child'];
     const environment = { ...shim.alone(rulesFile, rules) };
-    const command = ['sh', '-c', 'cat "$1"; sleep 0.05; exec "$2" "$1"', 'sh', '{}', ground.quick];
+    const command = ['sh', '-c', '[ -e "$2/go" ] || sleep 0.05; cat "$1"', 'sh', '{}', ground.path];
     const ends = await runToEnd(test, ground, { environment, command });
     for (const { status, stdout, stderr } of ends) {
       assert.equal(status, 70, stderr);
@@ -86,9 +88,10 @@ describe('runs under faults of the field', { skip: shimMissing, concurrency: 3 }
       assert.match(stderr + stdout, /E_LOCK|E_CONTROL/);
     }
     const before = visibleResults(ground.output);
-    assert.ok(before.length < 60, 'it struck in the middle');
+    assert.ok(before.length < items, 'it struck in the middle');
+    ground.allow();
     const [again] = await runToEnd(test, ground, { command });
-    assertComplete(again!, ground.output, 60);
+    assertComplete(again!, ground.output, items);
     for (const item of before) assert.ok(visibleResults(ground.output).includes(item));
   });
 
