@@ -6,10 +6,10 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { layout, FRAME_FILES_KEPT, type Frame } from '../../src/records/index.ts';
 import type { SharedDirectory, MasterPorts } from '../../src/ports/index.ts';
-import { type CarrierOption, PeerRegister, type MasterEvent } from '../../src/members/index.ts';
-import { runMaster } from '../../src/master/index.ts';
+import { type CarrierOption, PeerRegister } from '../../src/members/index.ts';
 import { NO_FAULTS, simulate, type FaultPlan, type SimulatedWorld } from '../../src/sim/index.ts';
-import { defaults, outcomeOf } from './cluster.ts';
+import { defaults, outcomeOf, startMaster } from './cluster.ts';
+import { overriding } from '../support/overriding.ts';
 
 const ALWAYS = { probability: 1, minMs: 1_000, maxMs: 1_000 };
 const WHILE_MS = 12_000;
@@ -39,32 +39,21 @@ const runJob = async (
   simulate({ seed: 31, clients: 4, synthetic: false, faults }, async (world) => {
     world.files.put('input/only', Buffer.from('the only item'));
     const size = plan.size ?? 2;
-    const events: MasterEvent[] = [];
-    const masters = Array.from({ length: size }, (_, rank) =>
-      world.createMaster({
+    const started = Array.from({ length: size }, (_, rank) =>
+      startMaster(world, {
         client: plan.clientOf?.(rank) ?? rank,
         workers: 1,
         command: () => ({ durationMs: 2 * WHILE_MS }),
+        options: {
+          ...{ size, rank, workers: 1, feedback: false, timeoutMs: 10 * WHILE_MS },
+          ...{ renewIntervalMs: 1_500, renewJitter: 0, memberTtlMs: 10_000 },
+          ...(plan.carrier === undefined ? {} : { carrier: plan.carrier }),
+        },
+        around: (ports) => ({ ...ports, readsQuickly: () => plan.readsQuickly ?? false }),
       }),
     );
-    const exits = masters.map((master, rank) =>
-      master.run((ports: MasterPorts) =>
-        runMaster(
-          {
-            ...defaults,
-            ...{ size, rank, workers: 1, feedback: false, timeoutMs: 10 * WHILE_MS },
-            ...{ renewIntervalMs: 1_500, renewJitter: 0, memberTtlMs: 10_000 },
-            ...(plan.carrier === undefined ? {} : { carrier: plan.carrier }),
-          },
-          { ...ports, readsQuickly: () => plan.readsQuickly ?? false },
-          {
-            drain: new AbortController().signal,
-            now: new AbortController().signal,
-            onEvent: (event) => void (rank === 0 && events.push(event)),
-          },
-        ),
-      ),
-    );
+    const masters = started.map(({ master }) => master);
+    const events = started[0]!.events;
     await world.sleep(WHILE_MS);
     await plan.during?.(world);
     const { directory, clock } = world.createMaster({ client: 3, name: 'observer' }).ports;
@@ -79,7 +68,7 @@ const runJob = async (
       const names = world.files.pristineNames(`shared/${layout.trail(ports.incarnation)}`) ?? [];
       assert.ok(names.length <= FRAME_FILES_KEPT, `${names.length} frames under fresh names`);
     }
-    for (const exit of exits) {
+    for (const { exit } of started) {
       const { exitCode, error } = outcomeOf(await exit);
       assert.deepEqual([exitCode, error], [0, null]);
     }
@@ -150,34 +139,24 @@ test('P-15 what is seen first of a master says already where its later frames st
     const shown: unknown[] = [];
     /** Looks at a master's own register just before anybody can know of it. */
     const spied = ({ directory, clock, incarnation }: MasterPorts): SharedDirectory =>
-      new Proxy(directory, {
-        get(target, key) {
-          if (key === 'createOnce' && shown.length < 2)
-            return (...[path, ...rest]: Parameters<SharedDirectory['createOnce']>) => {
-              if (path === layout.rosterRecord(defaults.run, incarnation)) {
-                const frame = new PeerRegister(target, clock, incarnation).poll();
-                const names = target.listFresh(layout.trail(incarnation));
-                shown.push([frame?.carrier.uses, names]);
-              }
-              return target.createOnce(path, ...rest);
-            };
-          const value: unknown = Reflect.get(target, key);
-          return typeof value === 'function' ? value.bind(target) : value;
+      overriding(directory, {
+        createOnce: (path, ...rest) => {
+          if (shown.length < 2 && path === layout.rosterRecord(defaults.run, incarnation)) {
+            const frame = new PeerRegister(directory, clock, incarnation).poll();
+            shown.push([frame?.carrier.uses, directory.listFresh(layout.trail(incarnation))]);
+          }
+          return directory.createOnce(path, ...rest);
         },
       });
-    const exits = [0, 1].map((client) =>
-      world.createMaster({ client }).run((ports: MasterPorts) =>
-        runMaster(
-          { ...defaults, size: 2, rank: client },
-          { ...ports, directory: spied(ports), readsQuickly: () => false },
-          {
-            ...{ drain: new AbortController().signal, now: new AbortController().signal },
-            onEvent: () => undefined,
-          },
-        ),
-      ),
+    const masters = [0, 1].map((rank) =>
+      startMaster(world, {
+        client: rank,
+        command: () => ({}),
+        options: { rank },
+        around: (ports) => ({ ...ports, directory: spied(ports), readsQuickly: () => false }),
+      }),
     );
-    for (const exit of exits) assert.equal(outcomeOf(await exit).error, null);
+    for (const { exit } of masters) assert.equal(outcomeOf(await exit).error, null);
     assert.deepEqual(shown, [
       ['both', ['1.json']],
       ['both', ['1.json']],

@@ -17,24 +17,20 @@ export const noCounts = (): Counts => ({
   changes: 0,
 });
 
-/** Passes everything through and counts while `isOn`. */
-export const counting = (
+/** Passes everything through. `note` gets each call's name and path; a register's write is `write`. */
+const observed = (
   inner: SharedDirectory,
-  counts: Counts,
-  isOn: () => boolean,
-): SharedDirectory => {
-  const add = (kind: keyof Counts): void => {
-    if (isOn()) counts[kind] += 1;
-  };
-  return new Proxy(inner, {
+  note: (name: string, path: string) => void,
+): SharedDirectory =>
+  new Proxy(inner, {
     get: (target, name: keyof SharedDirectory) => {
       if (name === 'createRegister')
         return (...words: Parameters<SharedDirectory['createRegister']>) => {
-          add('changes');
+          note(name, words[0]);
           const writer = target.createRegister(...words);
           return {
             write: (line: Uint8Array, sequence: number) => {
-              add('registerWrites');
+              note('write', words[0]);
               writer.write(line, sequence);
             },
             close: () => writer.close(),
@@ -44,16 +40,29 @@ export const counting = (
       if (typeof member !== 'function' || name === 'hostPath' || name === 'decodeLine')
         return member;
       return (...words: unknown[]) => {
-        const isRegister = name === 'readFresh' && String(words[0]).startsWith('registers/');
         if (name === 'readTogether')
-          for (const { path } of words[0] as { path: string }[])
-            add(path.startsWith('registers/') ? 'registerReads' : 'looks');
-        else add(isRegister ? 'registerReads' : LOOKS.has(name) ? 'looks' : 'changes');
+          for (const { path } of words[0] as { path: string }[]) note('readFresh', path);
+        else note(name, String(words[0]));
         return (member as (...all: unknown[]) => unknown).apply(target, words);
       };
     },
   });
+
+const kindOf = (name: string, path: string): keyof Counts => {
+  if (name === 'write') return 'registerWrites';
+  if (name === 'readFresh' && path.startsWith('registers/')) return 'registerReads';
+  return LOOKS.has(name) ? 'looks' : 'changes';
 };
+
+/** Counts while `isOn`. */
+export const counting = (
+  inner: SharedDirectory,
+  counts: Counts,
+  isOn: () => boolean,
+): SharedDirectory =>
+  observed(inner, (name, path) => {
+    if (isOn()) counts[kindOf(name, path)] += 1;
+  });
 
 /** Calls by what they are about and what they do, as `ledger readFresh`. */
 export type Kinds = Map<string, number>;
@@ -74,30 +83,9 @@ export const byKind = (
     if (isOn()) kinds.set(kind, (kinds.get(kind) ?? 0) + 1);
   };
   return {
-    directory: new Proxy(directory, {
-      get: (target, name: keyof SharedDirectory) => {
-        if (name === 'createRegister')
-          return (...words: Parameters<SharedDirectory['createRegister']>) => {
-            const writer = target.createRegister(...words);
-            return {
-              write: (line: Uint8Array, sequence: number) => {
-                add('register write');
-                writer.write(line, sequence);
-              },
-              close: () => writer.close(),
-            };
-          };
-        const member = target[name];
-        if (typeof member !== 'function' || name === 'hostPath' || name === 'decodeLine')
-          return member;
-        return (...words: unknown[]) => {
-          if (name === 'readTogether')
-            for (const { path } of words[0] as { path: string }[])
-              add(`${subjectOf(path)} readFresh`);
-          else add(`${subjectOf(String(words[0]))} ${name}`);
-          return (member as (...all: unknown[]) => unknown).apply(target, words);
-        };
-      },
+    directory: observed(directory, (name, path) => {
+      if (name === 'write') add('register write');
+      else if (name !== 'createRegister') add(`${subjectOf(path)} ${name}`);
     }),
     locks: new Proxy(locks, {
       get: (target, name: keyof typeof locks) => {

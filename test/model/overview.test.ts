@@ -2,9 +2,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { latestView } from '../../src/job/index.ts';
-import { readOverview, runMaster } from '../../src/master/index.ts';
+import { readOverview } from '../../src/master/index.ts';
 import { simulate } from '../../src/sim/index.ts';
-import { defaults, startMasters } from './cluster.ts';
+import { startMasters, startMaster } from './cluster.ts';
 import { putInputs } from '../support/simulated.ts';
 
 const MASTERS = 3;
@@ -54,21 +54,13 @@ test('root tells at once that it writes less often from now on', () =>
   simulate({ seed: 4 }, async (world) => {
     const quickUntilMs = 8_000;
     world.files.put('input/only', Buffer.from('the only item'));
-    const root = world.createMaster({
-      ...{ client: 0, workers: 1 },
+    const { exit } = startMaster(world, {
+      client: 0,
+      workers: 1,
       command: () => ({ durationMs: 20_000 }),
+      options: { size: 1, memberTtlMs: TTL_MS, timeoutMs: 60_000, feedback: false },
+      around: (ports) => ({ ...ports, readsQuickly: () => world.now < quickUntilMs }),
     });
-    const exit = root.run((ports) =>
-      runMaster(
-        { ...defaults, size: 1, memberTtlMs: TTL_MS, timeoutMs: 60_000, feedback: false },
-        { ...ports, readsQuickly: () => world.now < quickUntilMs },
-        {
-          drain: new AbortController().signal,
-          now: new AbortController().signal,
-          onEvent: () => undefined,
-        },
-      ),
-    );
     const { directory, clock } = world.createMaster({ client: 0, name: 'observer' }).ports;
     const toldMs = async (): Promise<number> => {
       const view = await latestView({ directory, clock });

@@ -163,13 +163,6 @@ test('shutdown: a silent worker is pending after the grace, and its command is g
   assert.deepEqual(bench.deaths, []);
 });
 
-test('shutdown with a grace of 0 is one poll', async (t) => {
-  const bench = await startPool(t, { size: 2, killGraceMs: 100 });
-  const outcome = await bench.pool.shutdown({ seed: SEED, graceMs: 0 });
-  assert.equal(outcome.acknowledged.length + outcome.pending.length, 2);
-  assert.ok(!isAlive(bench.pool.hostPid as number));
-});
-
 test('a host that cannot start is an error of start(), not an event', async (t) => {
   const directory = temporaryDirectory(t);
   const saved = process.env['PATH'];

@@ -1,7 +1,8 @@
 /** Registers are synced, and waiters nap, by what was measured. */
 import assert from 'node:assert/strict';
 import fs, { readFileSync } from 'node:fs';
-import { describe, it } from 'node:test';
+import { describe, it, type TestContext } from 'node:test';
+import { syncBuiltinESMExports } from 'node:module';
 import { Medium, type SyncMode, RealDirectory, createRegisterFile } from '../../src/fs/index.ts';
 import { openCoordinationDirectory } from '../../src/storage/index.ts';
 import { layout } from '../../src/records/index.ts';
@@ -119,24 +120,24 @@ describe('a register synced behind its writes', () => {
   const CAPACITY = 64;
 
   /** fsync under the test's hand: each call waits until it is let go. */
-  const heldSyncs = (): { calls: ((error: Error | null) => void)[]; numbers: number[] } => ({
-    calls: [],
-    numbers: [],
-  });
-
-  it('syncs one after another, the last write always', async (test) => {
-    const path = `${temporaryDirectory(test)}/register`;
-    const held = heldSyncs();
+  const heldSyncs = (test: TestContext) => {
+    const calls: ((error: Error | null) => void)[] = [];
+    const numbers: number[] = [];
     test.mock.method(fs, 'fsync', (descriptor: number, done: (error: Error | null) => void) => {
-      held.numbers.push(descriptor);
-      held.calls.push(done);
+      numbers.push(descriptor);
+      calls.push(done);
     });
-    const { syncBuiltinESMExports } = await import('node:module');
     syncBuiltinESMExports();
     test.after(() => {
       test.mock.restoreAll();
       syncBuiltinESMExports();
     });
+    return { calls, numbers };
+  };
+
+  it('syncs one after another, the last write always', async (test) => {
+    const path = `${temporaryDirectory(test)}/register`;
+    const held = heldSyncs(test);
     const register = createRegisterFile(path, { capacity: CAPACITY, syncMode: () => 'behind' });
     for (const sequence of [1, 2, 3]) register.write(lineOf(`${sequence}`, CAPACITY), sequence);
     assert.equal(held.calls.length, 1);
@@ -154,16 +155,7 @@ describe('a register synced behind its writes', () => {
 
   it('tells a sync that failed at the next write', async (test) => {
     const path = `${temporaryDirectory(test)}/register`;
-    const held = heldSyncs();
-    test.mock.method(fs, 'fsync', (_: number, done: (error: Error | null) => void) =>
-      held.calls.push(done),
-    );
-    const { syncBuiltinESMExports } = await import('node:module');
-    syncBuiltinESMExports();
-    test.after(() => {
-      test.mock.restoreAll();
-      syncBuiltinESMExports();
-    });
+    const held = heldSyncs(test);
     const register = createRegisterFile(path, { capacity: CAPACITY, syncMode: () => 'behind' });
     register.write(lineOf('1', CAPACITY), 1);
     held.calls[0]?.(Object.assign(new Error('EIO: i/o error, fsync'), { code: 'EIO' }));

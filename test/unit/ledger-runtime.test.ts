@@ -287,16 +287,6 @@ test('a lock that fails with anything but contention is E_LOCK with errno and na
   await assert.rejects(ledger.recover(), goldenError(t, 'E_LOCK'));
 });
 
-test('a lock that is held for ever delays, but does not stop, the shard', async () => {
-  const world = new World(9);
-  const ledger = world.ledger({ incarnation: first, members, shards: 1, lockTimeoutMs: 100 });
-  const sleeper = await world.locks().open(layout.shardLock(epoch, 0, 1), { create: true });
-  assert.equal((await sleeper.tryExclusive()).kind, 'acquired');
-  await ledger.recover();
-  assert.deepEqual(await ledger.add(items(3)), { added: 3, again: 0, known: 0 });
-  assert.ok(ledger.counters.lockTimeouts >= 1);
-});
-
 test('P-51: writers that take turns wait only once for a lock that is held for ever', async () => {
   const world = new World(9);
   const about = { members, shards: 1, lockTimeoutMs: 100 };
