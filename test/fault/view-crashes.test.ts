@@ -79,7 +79,8 @@ describe('crash points of changes of a view', { skip: shimMissing, concurrency: 
 
   for (const kind of Object.keys(SHORT) as Kind[])
     test(`P-170: the proposer dies at an act of its own: ${kind}`, LIMIT, async (context) => {
-      const job = new ViewJob(context, shim, isLong ? 20_000 : 120);
+      // Commands go on while a view changes, so each strike uses items up.
+      const job = new ViewJob(context, shim, isLong ? 20_000 : 150 * SHORT[kind].length);
       await (isLong ? everyTime : eachOnce)(job, kind);
       context.diagnostic(`${kind}: ${await job.complete()}`);
     });

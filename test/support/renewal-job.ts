@@ -54,8 +54,8 @@ const DEFAULTS: Omit<RenewalPlan, 'dir' | 'output' | 'input' | 'rank' | 'size'> 
   usageEvery: 0,
 };
 
-/** Work for 20 s, whatever the machine: three masters have six workers. */
-export const ITEMS = 300;
+/** Work for a minute with six workers: commands go on while a busy machine delays the first renewal. */
+export const ITEMS = 900;
 
 type EventOf<K extends MasterEvent['kind']> = Extract<MasterEvent, { kind: K }>;
 
