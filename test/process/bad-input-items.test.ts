@@ -10,7 +10,6 @@ import {
   assertRefused,
   makePlaces,
   master,
-  masters,
   visibleResults,
 } from './bad-input-helpers.ts';
 import { printable } from '../../src/records/index.ts';

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { readdirSync } from 'node:fs';
-import test, { type TestContext } from 'node:test';
+import test from 'node:test';
 import * as fc from 'fast-check';
 import {
   bytesOfText,
