@@ -279,8 +279,11 @@ test('P-194: workers go on while children wait for a valid proof, and no child i
 const RUNGS = 10;
 const DULL = -1;
 
-for (const size of [1, 2])
-  test(`with ${size} masters, a child with a new edge runs before the waiting items`, () =>
+for (const { size, most } of [
+  { size: 1, most: 25 },
+  { size: 4, most: 78 },
+])
+  test(`in a view of ${size}, a child with a new edge runs before the waiting items`, () =>
     simulate({ seed: 1, clients: size }, async (world) => {
       // Each rung of a ladder leads to the next, and to children that lead nowhere and rank last.
       const campaign = new Campaign(world, RUNGS, 200);
@@ -293,7 +296,7 @@ for (const size of [1, 2])
       await world.until(() => campaign.executed.includes(RUNGS), 60_000, 'the last rung');
       // A simulated worker takes its next item while the children of its last one are judged.
       const { length } = campaign.executed;
-      assert.ok(length <= 2.5 * size * RUNGS, `${length} executions`);
+      assert.ok(length <= most, `${length} executions`);
       for (const { drain } of masters) drain.abort();
       await Promise.all(masters.map(({ exit }) => exit));
     }));
