@@ -14,9 +14,5 @@ test(`${PLAN.masters} masters on as many hosts: begin, renew, lose ${PLAN.lost},
   const { endedMs, pauseMs } = await runHundreds(PLAN, (line) => context.diagnostic(line));
   assert.ok(endedMs < LIFE_MS_MAX, `ended after ${endedMs} ms`);
   // The short form runs out of work.
-  if (!isLong) return;
-  const todo = 'the target is not met (docs/performance.md)';
-  await context.test('starts never pause for more than 5 s', { todo }, () => {
-    assert.ok(pauseMs <= PAUSE_MS_MAX, `no command started for ${pauseMs} ms`);
-  });
+  if (isLong) assert.ok(pauseMs <= PAUSE_MS_MAX, `no command started for ${pauseMs} ms`);
 });
