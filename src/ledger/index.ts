@@ -9,7 +9,7 @@ export { Claims } from './claims.ts';
 export { CommitBatch } from './commit-batch.ts';
 export { ledgerCopy } from './copy.ts';
 export { damagedEndings, LatestEndings } from './endings.ts';
-export { releaseLeases, surveyLeases } from './leases.ts';
+export { revokeLeases, surveyLeases } from './leases.ts';
 export { Ledger } from './ledger.ts';
 export { readLedger } from './reader.ts';
 export { HostHealth } from './rules/host-health.ts';

@@ -1,5 +1,5 @@
 /**
- * Lists and revokes leases from outside the job, for the `leases` and `release` commands.
+ * Lists and revokes leases from outside the job, for `leases` and `leases release`.
  *
  * A revocation is an ordinary ledger transaction. So the former holder's completion is refused, and
  * the next grant has a higher token. A committed result is never revoked.
@@ -68,7 +68,7 @@ export type Released = 'released' | 'decided' | 'moved';
 const ATTEMPTS_MAX = 3;
 
 /** Revokes each lease, but only under the given token. Returns one outcome per lease, in order. */
-export const releaseLeases = async (
+export const revokeLeases = async (
   options: LedgerReaderOptions,
   ports: LedgerPorts,
   leases: readonly TakenLease[],

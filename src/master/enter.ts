@@ -195,7 +195,7 @@ const probeLocally = async (entry: Entry<ControlOptions, ControlPorts>): Promise
   // A signal to the process group may have killed the probe processes, which says nothing about
   // the mount.
   if (isAskedToStop(control)) throw new FlockstepError('E_INTERRUPTED', STOPPED_EARLY);
-  // A failed probe of the lock waits for the probation, so that the members learn of it.
+  // A joiner whose lock probe has failed still takes the probation, so that the members learn of it.
   if (!local.inputs.localError.includes('advisory_lock')) checkFitToJoin(options, local.inputs);
   return local;
 };

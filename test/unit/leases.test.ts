@@ -17,7 +17,7 @@ import {
   type ShardState,
   prepare,
   checkState,
-  releaseLeases,
+  revokeLeases,
   surveyLeases,
 } from '../../src/ledger/index.ts';
 import { checkStep, imageOf } from '../support/ledger-steps.ts';
@@ -142,7 +142,7 @@ test('an operator and two masters race: tokens grow, one completion per item cou
         return { item: lease.item, ok: moved.ok };
       }),
     );
-    const released = releaseLeases(options, world.ports(), wanted);
+    const released = revokeLeases(options, world.ports(), wanted);
     const completed = new Map((await Promise.all(finish)).map(({ item, ok }) => [item, ok]));
     for (const [index, outcome] of (await released).entries()) {
       const { item = '' } = wanted[index] ?? {};
@@ -169,13 +169,13 @@ test('a holder learns that its lease was taken back, also where no peer announce
   assert.ok(taken !== undefined && kept !== undefined);
   const options = { epoch, shards: SHARDS, origin };
   const { item, token } = taken;
-  const answers = await releaseLeases(options, world.ports(), [{ item, token }]);
+  const answers = await revokeLeases(options, world.ports(), [{ item, token }]);
   assert.deepEqual(answers, ['released']);
   assert.equal(ledger.wasRevoked(taken), false, 'not yet');
   // A shard at a time.
   for (let looks = 0; looks < SHARDS; looks++) await ledger.checkRevocations();
   assert.deepEqual([ledger.wasRevoked(taken), ledger.wasRevoked(kept)], [true, false]);
-  const again = await releaseLeases(options, world.ports(), [{ item, token }]);
+  const again = await revokeLeases(options, world.ports(), [{ item, token }]);
   assert.deepEqual(again, ['moved'], 'asked again under the old token');
   const [next] = await ledger.claim(1);
   assert.deepEqual([next?.item, next?.token, next?.attempts], [item, 2, 1]);

@@ -14,7 +14,7 @@ import { openCoordinationDirectory, openCoordinationForReading } from '../../sto
 import { plural, printable } from '../../records/text/words.ts';
 import { isLeases, whyLeases, type Leases } from '../../records/generated/leases.ts';
 import { layout } from '../../records/layout.ts';
-import { releaseLeases, type HeldLease, type Released } from '../../ledger/leases.ts';
+import { revokeLeases, type HeldLease, type Released } from '../../ledger/leases.ts';
 import { PeerRegister } from '../../members/peers.ts';
 import { NO_REGISTER, pollQuietly, type MemberLiveness } from '../../job/liveness.ts';
 import { openJob, type JobLedger, type JobReader } from '../../job/open.ts';
@@ -204,7 +204,7 @@ const predictedOutcome = ({ state }: HeldLease): Lease['outcome'] =>
 const perform = async (job: JobReader, held: readonly HeldLease[]): Promise<Released[]> => {
   const { shards } = await job.ledger();
   const wanted = held.map(({ item, state }) => ({ item, token: state.grants }));
-  return releaseLeases({ epoch: job.view.epoch, shards }, job.ports, wanted);
+  return revokeLeases({ epoch: job.view.epoch, shards }, job.ports, wanted);
 };
 
 export const leases = async (parsed: Parsed): Promise<number> => {

@@ -1,6 +1,7 @@
 /**
  * The columns of `results`. To add one, add it to `fixedColumns`, which makes it available to
- * `--columns`. To show it by default, also add it to `TABLE_COLUMNS` or `DATA_COLUMNS`.
+ * `--columns`. To show it by default, also add it to `TABLE_COLUMNS` or `DATA_COLUMNS`. The help
+ * text in flags/table.ts lists the columns too.
  */
 import { FlockstepError } from '../../records/errors.ts';
 import { duration, printable, sizeText } from '../../records/text/words.ts';
