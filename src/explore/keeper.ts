@@ -145,7 +145,13 @@ export class Keeper {
         this.discarded += totals.discarded - this.map.totals.discarded;
         return;
       }
+      const hasUnstored = inputs.some(({ content }) => unstored.has(content));
       await Promise.all(inputs.map(({ content }) => this.#store(content, unstored)));
+      // Others write while the files are synced, and a listing costs far less than a refused entry.
+      if (hasUnstored && ledger.owners.masters > 1) {
+        await this.#refreshForProgram();
+        continue;
+      }
       const isEnd =
         explore.stopsOnFinding && inputs.some(({ finding }) => finding?.signature !== undefined);
       const marks: Marks = isEnd ? { end: { cause: 'finding', view: ledger.view } } : {};
