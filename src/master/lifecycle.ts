@@ -182,9 +182,11 @@ export class MasterLifecycle {
   /** Resolves when a result may be published. Rejects if this master has failed. */
   private awaitValidProof(): Promise<void> {
     return this.waitUntil(() => {
+      // Checked first, so that a proof which expires meanwhile leads to a suspension and its wake-up.
+      if (this.hasValidProof) return true;
       if (this.current.stage === 'working' && this.provedView?.isProofValid !== true)
         this.suspend(new FlockstepError('E_CONTROL', "the lock's proof has run out"));
-      return this.hasValidProof;
+      return false;
     });
   }
 

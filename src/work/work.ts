@@ -465,6 +465,7 @@ export class Work {
   private async claim(count: number, filter: ClaimFilter): Promise<void> {
     const { ledger, clock } = this.context;
     if (filter === 'too-large') return this.admission?.failTooLarge(this.outcome);
+    // Lets the result that freed the worker be submitted first (see `mayDelayRequests`).
     if (this.judging !== null) await clock.sleep(1);
     const beganMs = clock.now();
     const leases = await ledger.claim(count, filter, count > this.context.pool.size);
