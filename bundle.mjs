@@ -27,7 +27,7 @@ const STARTER = 'workers/command/starter.py';
 /** By the name under which they are exported. */
 const LIBRARY = { index: 'index.js', testing: 'testing/index.js' };
 /** main.js loads this module first, and answer.js must see the signals that it has held since. */
-const SHARED = join(compiled, 'cli/held-signals.js');
+const SHARED = join(compiled, 'cli/signals.js');
 
 /** Of a refusal only the path and the message are told: the rest is half of the text. */
 const UNTOLD = /schemaPath:"[^"]*",keyword:"[^"]*",params:\{.*?\},(?=message:)/g;
@@ -124,8 +124,8 @@ const makeLibrary = async () => {
 
 const makeProgram = (program, entry) => {
   const setup = (building) => {
-    building.onResolve({ filter: /\/held-signals\.js$/ }, ({ resolveDir, path }) =>
-      resolve(resolveDir, path) === SHARED ? { path: './held-signals.js', external: true } : null,
+    building.onResolve({ filter: /\/signals\.js$/ }, ({ resolveDir, path }) =>
+      resolve(resolveDir, path) === SHARED ? { path: './signals.js', external: true } : null,
     );
     loadModules(building, dirname(program));
   };

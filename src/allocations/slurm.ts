@@ -22,7 +22,7 @@ import type {
 /** sbatch keeps trying while the queue is full. squeue gets less time, because a user waits for it. */
 const TIMEOUT_MS = 120_000;
 const SQUEUE_TIMEOUT_MS = 20_000;
-/** Less than the 10 s after which a master that got TERM ends its commands (cli/signals.ts). */
+/** Less than the 10 s after which a master that got TERM ends its commands (cli/stop-requests.ts). */
 const OWN_JOB_TIMEOUT_MS = 8_000;
 const STDERR_CHARACTERS_MAX = 2_000;
 

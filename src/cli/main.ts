@@ -1,7 +1,7 @@
 /**
  * The entry point of `flockstep`. It installs the signal handlers before it loads anything else.
  */
-import { holdStopSignals, honourNohup, ignoreDebugSignal } from './held-signals.ts';
+import { holdStopSignals, honourNohup, ignoreDebugSignal } from './signals.ts';
 
 ignoreDebugSignal();
 honourNohup();

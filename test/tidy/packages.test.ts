@@ -87,7 +87,7 @@ test('O2: an install from a git URL builds; one without development packages doe
 
 /** Programs that a job starts, and the files beside them that they load at once. */
 const PROGRAMS: Readonly<Record<string, readonly string[]>> = {
-  'cli/answer.js': ['./held-signals.js'],
+  'cli/answer.js': ['./signals.js'],
   'fs/lock-process-child.js': [],
   'fs/doctor/child.js': [],
   'workers/host.js': [],

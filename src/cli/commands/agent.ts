@@ -25,7 +25,7 @@ import { errorLine, printJson, printMessage } from '../output.ts';
 import type { Parsed } from '../flags/parse.ts';
 import { settingsOf, type Settings } from '../run/settings.ts';
 import { guardEventLoop, silenceMsOf } from '../guard.ts';
-import { stopRequests } from '../signals.ts';
+import { stopRequests } from '../stop-requests.ts';
 import { LineSplitter } from '../../records/text/lines.ts';
 import { workingDirectory } from '../../fs/process/raw-bytes.ts';
 import { version } from '../version.ts';

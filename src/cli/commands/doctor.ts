@@ -7,7 +7,7 @@ import { wantsColour } from '../../text/format.ts';
 import { PROBE_TIMEOUT_MS_DEFAULT } from '../../records/limits.ts';
 import { printRecord } from '../output.ts';
 import type { Parsed } from '../flags/parse.ts';
-import { stopRequests } from '../signals.ts';
+import { stopRequests } from '../stop-requests.ts';
 
 const SILENCE_MS_DEFAULT = 20_000;
 

@@ -17,7 +17,7 @@ import { printJson, printMessage } from '../output.ts';
 import type { Parsed } from '../flags/parse.ts';
 import { placeOfMaster } from '../run/settings.ts';
 import { guardEventLoop, silenceMsOf } from '../guard.ts';
-import { stopRequests } from '../signals.ts';
+import { stopRequests } from '../stop-requests.ts';
 import type { FlagValues } from '../flags/flags.ts';
 import { workingDirectory } from '../../fs/process/raw-bytes.ts';
 import { failedOutcome } from '../run/run.ts';

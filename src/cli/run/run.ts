@@ -45,7 +45,7 @@ import { processorsHere } from './processors.ts';
 import { checkResources } from './resources.ts';
 import { settingsOf, type Settings } from './settings.ts';
 import { guardEventLoop, silenceMsOf } from '../guard.ts';
-import { stopRequests, type StopRequests } from '../signals.ts';
+import { stopRequests, type StopRequests } from '../stop-requests.ts';
 import { EndedItems, type OutputWishes } from './ended-items.ts';
 import { SharedTerminal, hasColour, modeOf, progressOn } from './terminal.ts';
 import { workingDirectory } from '../../fs/process/raw-bytes.ts';

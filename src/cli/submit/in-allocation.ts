@@ -21,7 +21,7 @@ import { printable } from '../../records/text/words.ts';
 import { openCoordinationForReading } from '../../storage/open.ts';
 import type { FlagValues } from '../flags/flags.ts';
 import type { Parsed } from '../flags/parse.ts';
-import { holdStopSignals } from '../held-signals.ts';
+import { holdStopSignals } from '../signals.ts';
 import { printMessage, reportFailure } from '../output.ts';
 import { failedOutcome, runOrMaster } from '../run/run.ts';
 import { eitherSignal, type MasterRunner } from './idle.ts';

@@ -33,7 +33,7 @@ const DETACHED_WAIT_MS = 250;
  */
 const SIGNAL_SPREAD_MS = 1000;
 
-/** The signals with which batch systems announce a limit (cli/signals.ts). */
+/** The signals with which batch systems announce a limit (cli/stop-requests.ts). */
 export const WARNINGS = ['SIGUSR2', 'SIGXCPU'] as const;
 /** How often `sampleIgnoredSignals` looks at a command, which then has set up its signals. */
 const SAMPLES_MAX = 8;

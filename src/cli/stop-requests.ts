@@ -1,0 +1,90 @@
+/**
+ * Turns signals into stop requests. The first TERM, INT or HUP drains the master, and the second
+ * stops it at once. A master that `run` started also drains when that `run` is gone, so that a
+ * closed terminal leaves no work running.
+ *
+ * USR2 and XCPU are warnings: they drain the master, and never count as the second request. LSF
+ * sends USR2 ten minutes before it kills a job (bsub -W), and Grid Engine before a kill under
+ * `qsub -notify`. Both send XCPU at a limit of processor time (bsub -c; s_cpu in queue_conf(5)),
+ * and the kernel repeats it each second (setrlimit(2)).
+ *
+ * Slurm ends a job with CONT, TERM, and KILL after KillWait (30 s by default). Commands may get no
+ * signal from Slurm, so in that case a timer issues the second request, unless the signals were
+ * Slurm's early warning.
+ *
+ * USR1 is ignored. Grid Engine sends it at s_rt, but also before it merely suspends a job.
+ */
+import { isSlurmWarning } from '../allocations/slurm.ts';
+import { listen, sinceContinuedMs, takeHeldSignals, type StopSignal } from './signals.ts';
+
+const WARNINGS: ReadonlySet<StopSignal> = new Set(['SIGUSR2', 'SIGXCPU']);
+
+const PARENT_POLL_MS = 1000;
+/** A TERM this soon after a CONT comes from Slurm. */
+const CONT_TO_TERM_MS = 5_000;
+/** The delay of the second request. Commands that end within it need not run again. */
+const SECOND_REQUEST_MS = 10_000;
+
+const ignore = (): void => {};
+
+export interface StopRequests {
+  readonly drain: AbortSignal;
+  readonly now: AbortSignal;
+  /** Restores the default handling of the signals. */
+  dispose(): void;
+}
+
+/** Calls `onSignal` for each stop signal; the result removes the handlers. */
+export const onStopSignals = (onSignal: (signal: StopSignal) => void): (() => void) => {
+  let isFirst = true;
+  let secondRequest: NodeJS.Timeout | undefined;
+  const removed = new AbortController();
+  const endUnlessWarned = async (): Promise<void> => {
+    secondRequest = setTimeout(() => onSignal('SIGTERM'), SECOND_REQUEST_MS);
+    if (await isSlurmWarning(process.env, removed.signal)) clearTimeout(secondRequest);
+  };
+  const handle = (signal: StopSignal): void => {
+    if (!isFirst && WARNINGS.has(signal)) return;
+    const isFromSlurm = signal === 'SIGTERM' && sinceContinuedMs() < CONT_TO_TERM_MS;
+    if (isFirst && isFromSlurm) void endUnlessWarned();
+    isFirst = false;
+    onSignal(signal);
+  };
+  const remove = listen(handle);
+  // A warning that is repeated while the report is being written must not end the process.
+  for (const signal of WARNINGS) process.off(signal, ignore).on(signal, ignore);
+  for (const signal of takeHeldSignals()) handle(signal);
+  return () => {
+    clearTimeout(secondRequest);
+    removed.abort();
+    remove();
+  };
+};
+
+export const stopRequests = (parent: number | null): StopRequests => {
+  const drain = new AbortController();
+  const now = new AbortController();
+  const request = (why: string): void => {
+    if (drain.signal.aborted) now.abort(`${why}, the second request`);
+    else drain.abort(why);
+  };
+  const remove = onStopSignals(request);
+  // An orphaned process gets a new parent, so polling the parent's pid detects its death.
+  const watch =
+    parent === null
+      ? null
+      : setInterval(() => {
+          if (process.ppid === parent) return;
+          if (watch !== null) clearInterval(watch);
+          if (!drain.signal.aborted) drain.abort('the starting process is gone');
+        }, PARENT_POLL_MS);
+  watch?.unref();
+  return {
+    drain: drain.signal,
+    now: now.signal,
+    dispose: () => {
+      remove();
+      if (watch !== null) clearInterval(watch);
+    },
+  };
+};
