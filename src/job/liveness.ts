@@ -23,7 +23,7 @@ import type { Clock } from '../ports/clock.ts';
 import type { SharedDirectory } from '../ports/directory.ts';
 import { layout } from '../records/layout.ts';
 import { RECORD_BYTES_MAX } from '../records/limits.ts';
-import { BEAT_MS_MAX, nextPollMs } from '../members/rules/pace.ts';
+import { BEAT_MS_MAX } from '../members/rules/pace.ts';
 import type { Frame, Overview, View } from '../records/record-kinds.ts';
 import { overviewPauseMs, readOverview, type SeenOverview } from '../master/overview.ts';
 import { PeerRegister } from '../members/peers.ts';
@@ -216,8 +216,8 @@ const watchUntilDecided = async (
     !watched.every(({ isDecided: isJudged }) => isJudged) &&
     !isEnough(clock.now() - sinceMs)
   ) {
-    const pauses = { leastMs: QUICK_POLL_MS, mostMs: POLL_MS };
-    await clock.sleep(nextPollMs(clock.now() - sinceMs, pauses));
+    // The pauses double, so that the wait for one heartbeat costs few requests.
+    await clock.sleep(Math.min(POLL_MS, Math.max(QUICK_POLL_MS, clock.now() - sinceMs)));
     for (const each of watched) if (!each.isDecided) each.poll();
   }
 };
