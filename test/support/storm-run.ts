@@ -116,6 +116,15 @@ const isHonest = ({ exitCode, error }: MasterOutcome, lies: boolean, isBad: bool
   /current under/.test(error?.message ?? '') ||
   (lies && [65, 70].includes(exitCode));
 
+/**
+ * A bad joiner founds a view alone if all members fall silent. No proof between two clients tells
+ * which of them is at fault, so it then refuses the good masters [P-197].
+ */
+const isRefusedByBadFounder = ({ exitCode, error }: MasterOutcome, clients: number): boolean => {
+  const [, root] = /shares no working lock with host host-(\d+)/.exec(error?.message ?? '') ?? [];
+  return exitCode === 65 && Number(root) >= clients;
+};
+
 interface Ended {
   readonly outcome: MasterOutcome;
   readonly isBad: boolean;
@@ -287,7 +296,7 @@ export const strike = async (
     const outcomes = await outcomesOf(world, storm.masters);
     for (const { outcome, isBad } of outcomes)
       assert.ok(
-        isHonest(outcome, lie !== null, isBad),
+        isHonest(outcome, lie !== null, isBad) || isRefusedByBadFounder(outcome, clients),
         `exit ${outcome.exitCode}: ${outcome.error?.message}`,
       );
     tally.returned += storm.returns;
