@@ -4,7 +4,7 @@
  * To add an item, a master must have read the log of its shard. If all masters added all their
  * children, each would read every transaction of the job. So a busy master adds only those of its
  * own shards and defers the others, and root adds whatever it reads in the coverage log. That
- * takes seconds, so a master also adds a child with a new edge if it has no such item to run.
+ * takes seconds, so one of few masters also adds a child with a new edge if it has no such item.
  *
  * Guarantee: a master adds what it has deferred before it is idle or leaves, so the end of a job
  * never depends on root's reading. If it is lost, root reads its entries in the next view.
@@ -14,6 +14,9 @@ import { shardOf } from '../ledger/rules/ledger.ts';
 import type { NewItem } from '../ledger/rules/requests.ts';
 import type { KeptInput } from '../records/exploration/entry.ts';
 import { RANKS } from './rules/judge.ts';
+
+/** Among more masters, reading each other's shards would cost more with every added master. */
+const FEW_MASTERS_MAX = 4;
 
 export interface AdoptionContext {
   readonly ledger: Ledger;
@@ -55,7 +58,9 @@ export class Adoption {
     const { ledger } = this.#context;
     const shards = ledger.states().length;
     const isRunHere = ({ rank }: NewItem): boolean =>
-      rank === RANKS.edge && !ledger.claims.hasFirstRank();
+      rank === RANKS.edge &&
+      ledger.owners.masters <= FEW_MASTERS_MAX &&
+      !ledger.claims.hasFirstRank();
     const isDue = (each: NewItem): boolean =>
       ledger.owners.isOwn(shardOf(each.item, shards)) || isRunHere(each);
     const items = itemsOf(inputs);
