@@ -58,20 +58,36 @@ const spacedPipe = async (context: TestContext) => {
 
 test('lines that keep coming are read together, and the end of the command loses none', async (context) => {
   const { pipe, write, delivered } = await spacedPipe(context);
-  context.mock.timers.tick(100);
-  assert.equal(await write('next\n'), 'held\nnext\n');
+  context.mock.timers.tick(10);
+  assert.equal(delivered(), 'held\n');
   assert.equal(await write('last\n'), '');
   assert.equal(pipe.finish(), 'clean');
   assert.equal(delivered(), 'last\n');
+});
+
+test('a line after a silent gap is read at once', async (context) => {
+  const { write } = await spacedPipe(context);
+  for (let gaps = 0; gaps < 2; gaps++) context.mock.timers.tick(100);
+  assert.equal(await write('next\n'), 'next\n');
+});
+
+test('the next command is spaced from its first line, unless the last one stopped that', async (context) => {
+  const { pipe, write } = await spacedPipe(context);
+  assert.equal(pipe.finish(), 'clean');
+  pipe.listen();
+  assert.deepEqual([await write('a\n'), await write('b\n')], ['a\n', '']);
+  pipe.stopSpacing();
+  assert.equal(pipe.finish(), 'clean');
   pipe.listen();
   for (const line of ['a\n', 'b\n']) assert.equal(await write(line), line);
 });
 
 test('a writer that may have filled the pipe during a gap meets no further gap', async (context) => {
-  const { write } = await spacedPipe(context);
-  context.mock.timers.tick(100);
-  const much = 'x'.repeat(3_500);
-  assert.equal(await write(much), `held\n${much}`);
+  const { write, delivered } = await spacedPipe(context);
+  const much = 'x'.repeat(30_000);
+  assert.equal(await write(much), '');
+  context.mock.timers.tick(10);
+  assert.equal(delivered(), `held\n${much}`);
   for (let line = 0; line < 40; line++) assert.equal(await write('line\n'), 'line\n');
 });
 

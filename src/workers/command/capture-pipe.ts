@@ -8,7 +8,8 @@
  * An idle pipe has only its read end open and is not polled: the output of a quick command stays in
  * it until finish() reads it. listen() hands the pipe to the event loop, and keeps a write end open
  * so that the loop never sees end-of-file. A wake-up costs more than the bytes of a line, so the
- * reads of a stream that comes line by line are spaced out, unless that could block its writer.
+ * reads of a stream that comes line by line are spaced out, unless that could block its writer. A
+ * worker's commands are alike, so the next one begins with the gap that the last one had reached.
  *
  * Guarantee: when finish() returns 'clean', no process holds the pipe and all bytes were delivered.
  * It returns 'held' while a process holds the pipe. The caller may then listen again, but must
@@ -16,7 +17,7 @@
  * While the receiver is behind, nothing is read, so a fast writer blocks as on any full pipe.
  */
 import { execFileSync } from 'node:child_process';
-import { closeSync, constants, mkdtempSync, openSync, readSync, rmSync } from 'node:fs';
+import { closeSync, constants, mkdtempSync, openSync, readSync, rmSync, writeSync } from 'node:fs';
 import { Socket, type OnReadOpts, type SocketConstructorOpts } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -30,8 +31,11 @@ const READ_BYTES = 64 * 1024;
 const PIPE_BYTES_MAX = 1024 * 1024;
 /** All pipes share this buffer, because each read is copied at once. */
 const READ_BUFFER = Buffer.allocUnsafe(READ_BYTES);
-/** A read of this size may have emptied a full pipe, because the smallest pipe holds one page. */
-const LONG_READ_BYTES = 3 * 1024;
+/**
+ * A read of this part of a pipe's capacity may have emptied a full pipe: a write that does not fit
+ * into the rest of a page begins a new one.
+ */
+const LONG_READ_PART = 3 / 8;
 /** After this many reads, none of them long, each further read is followed by a gap. */
 const UNSPACED_READS = 16;
 /** The gap doubles for as long as the read after it stays far from long. */
@@ -51,10 +55,12 @@ export class CapturePipe {
   /** Set during the gap between two spaced reads. */
   private gap: NodeJS.Timeout | null = null;
   private gapMs = GAP_MS.first;
+  private readonly longReadBytes: number;
 
   constructor(path: string) {
     this.reader = openSync(path, constants.O_RDONLY | constants.O_NONBLOCK);
     this.path = `/proc/${process.pid}/fd/${this.reader}`;
+    this.longReadBytes = LONG_READ_PART * this.capacity();
     // With `onread` the stream has no buffer of its own, which would hide data from drain() after a
     // pause.
     const onread: OnReadOpts = {
@@ -72,6 +78,17 @@ export class CapturePipe {
     this.socket.on('error', () => this.socket.destroy());
   }
 
+  /** A pipe holds 64 KiB, but only a page or two once its user has many pipes. Node cannot ask. */
+  private capacity(): number {
+    const writer = openSync(this.path, constants.O_WRONLY | constants.O_NONBLOCK);
+    try {
+      writeSync(writer, READ_BUFFER);
+      return readSync(this.reader, READ_BUFFER);
+    } finally {
+      closeSync(writer);
+    }
+  }
+
   /** Returns a write end for a child to inherit. It stays open until finish(). */
   hold(): number {
     this.writer ??= openSync(this.path, constants.O_WRONLY);
@@ -81,8 +98,10 @@ export class CapturePipe {
   /** Delivers chunks as they are written, until finish(). */
   listen(): void {
     this.hold();
-    this.unspacedReadsLeft = UNSPACED_READS;
-    this.gapMs = GAP_MS.first;
+    if (this.unspacedReadsLeft >= 0) {
+      this.unspacedReadsLeft = UNSPACED_READS;
+      this.gapMs = GAP_MS.first;
+    }
     // Deferred, because this event-loop turn may still hold the last command's hang-up, which would
     // close the socket.
     setImmediate(() => {
@@ -126,12 +145,12 @@ export class CapturePipe {
 
   /** Returns false to pause the socket. */
   private receive(chunk: Buffer): boolean {
-    if (chunk.length >= LONG_READ_BYTES) this.unspacedReadsLeft = Infinity;
+    if (chunk.length >= this.longReadBytes) this.unspacedReadsLeft = Infinity;
     const pause = this.onData(chunk);
     if (pause === null) {
       if (--this.unspacedReadsLeft >= 0 || this.writer === null) return true;
-      this.gap = setTimeout(() => this.resume(), this.gapMs);
-      if (8 * chunk.length < LONG_READ_BYTES) this.gapMs = Math.min(2 * this.gapMs, GAP_MS.most);
+      this.gap = setTimeout(() => this.endGap(), this.gapMs);
+      if (8 * chunk.length < this.longReadBytes) this.gapMs = Math.min(2 * this.gapMs, GAP_MS.most);
       return false;
     }
     this.pause = pause;
@@ -139,6 +158,13 @@ export class CapturePipe {
       if (this.pause === pause) this.resume();
     });
     return false;
+  }
+
+  /** Reads at once, because resuming and pausing the socket would take two more wake-ups. */
+  private endGap(): void {
+    this.gap = null;
+    const chunk = this.read();
+    if (chunk === null || chunk.length === 0 || this.receive(chunk)) this.resume();
   }
 
   private resume(): void {
@@ -152,18 +178,23 @@ export class CapturePipe {
     this.gap = null;
   }
 
+  /** Returns null if the pipe is empty but still held, and no bytes at its end. */
+  private read(): Buffer | null {
+    try {
+      return Buffer.from(READ_BUFFER.subarray(0, readSync(this.reader, READ_BUFFER)));
+    } catch (error) {
+      if (errnoOf(error) === 'EAGAIN') return null;
+      throw error;
+    }
+  }
+
   private drain(): boolean {
     for (let total = 0; total <= PIPE_BYTES_MAX;) {
-      let count: number;
-      try {
-        count = readSync(this.reader, READ_BUFFER);
-      } catch (error) {
-        if (errnoOf(error) === 'EAGAIN') return false;
-        throw error;
-      }
-      if (count === 0) return true;
-      total += count;
-      void this.onData(Buffer.from(READ_BUFFER.subarray(0, count)));
+      const chunk = this.read();
+      if (chunk === null) return false;
+      if (chunk.length === 0) return true;
+      total += chunk.length;
+      void this.onData(chunk);
     }
     return false;
   }
