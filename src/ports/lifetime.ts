@@ -49,7 +49,8 @@ export class Lifetime {
     if (signal !== undefined) setMaxListeners(0, signal);
     if (!this.#hasEnded) {
       const timer = new AbortController();
-      const cancel = (): void => timer.abort();
+      // Without a reason, each abort would make an error with a stack trace.
+      const cancel = (): void => timer.abort('cancelled');
       this.#timers.add(timer);
       signal?.addEventListener('abort', cancel);
       await clock.sleep(ms, timer.signal);

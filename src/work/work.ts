@@ -327,7 +327,15 @@ export class Work {
    */
   private advance(): void {
     this.tick();
-    if (this.queue.length === 0 || this.failures.isNear) this.context.nudge();
+    const isRoutine = this.queue.length > 0 || this.isExploringSteadily;
+    if (!isRoutine || this.failures.isNear) this.context.nudge();
+  }
+
+  /** An exploration queues no leases. Each worker has a command or is about to get one. */
+  private get isExploringSteadily(): boolean {
+    if (this.judging === null || this.draining || this.context.ledger.owners.hasIdleWorkers)
+      return false;
+    return this.claiming || this.running.size + this.starting >= this.context.pool.size;
   }
 
   /**
@@ -410,7 +418,7 @@ export class Work {
       () => {
         this.claiming = false;
         this.tick();
-        this.context.nudge();
+        if (!this.isExploringSteadily) this.context.nudge();
       },
       (error: unknown) => {
         this.claiming = false;
