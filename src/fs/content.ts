@@ -85,6 +85,27 @@ export const hashFile = (
 ): Promise<ContentFacts | ContentRefusal> =>
   withInput(path, options, (descriptor) => readThrough(descriptor, options, null));
 
+/**
+ * Like `hashFile`, for many files on a local disk that are known to be regular. Returns null if the
+ * file is not small, or on any error; `hashFile` then decides.
+ */
+export const hashSmallFile = (
+  path: string,
+  options: ContentOptions,
+): Omit<ContentFacts, 'links'> | null => {
+  let descriptor: number | null = null;
+  try {
+    descriptor = openFresh(path, flagsOf(options));
+    const bytes = readSync(descriptor, quickBuffer, 0, QUICK_BYTES, 0);
+    if (bytes === QUICK_BYTES || bytes > options.maxBytes) return null;
+    return { kind: 'content', sha256: contentDigest(quickBuffer.subarray(0, bytes)), bytes };
+  } catch {
+    return null;
+  } finally {
+    if (descriptor !== null) closeQuietly(descriptor);
+  }
+};
+
 export interface FileStatus {
   readonly kind: 'status';
   readonly device: bigint;

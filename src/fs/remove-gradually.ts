@@ -10,7 +10,7 @@ import { yieldIfDue } from './listing.ts';
 import { withSyncSlot } from './sync-slots.ts';
 
 /** Removing the last name of a file frees its blocks, which takes seconds for gigabytes. */
-const QUICK_BYTES_MAX = 1024 * 1024;
+export const QUICK_REMOVAL_BYTES_MAX = 1024 * 1024;
 
 const remove = async (path: string | Buffer): Promise<void> => {
   await yieldIfDue();
@@ -20,7 +20,7 @@ const remove = async (path: string | Buffer): Promise<void> => {
     if (status.isDirectory()) {
       for (const name of readdirSync(path, 'buffer')) await remove(pathBelow(path, name));
       rmdirSync(path);
-    } else if (status.size > QUICK_BYTES_MAX) await withSyncSlot(() => unlink(path));
+    } else if (status.size > QUICK_REMOVAL_BYTES_MAX) await withSyncSlot(() => unlink(path));
     else unlinkSync(path);
   } catch (error) {
     if (errnoOf(error) !== 'ENOENT') throw error;

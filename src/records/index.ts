@@ -85,7 +85,7 @@ export type { View } from './generated/view.ts';
 export { isWhy, type Why } from './generated/why.ts';
 export { isNumberName, isRunId } from './ids.ts';
 export type { CoverageEntry } from './exploration/entry.ts';
-export { parseFeatures } from './exploration/features.ts';
+export { parseFeatures, parseMap } from './exploration/features.ts';
 export type { ExploreOptions } from './exploration/options.ts';
 export { beginOfSources, Combinations, sourcesOf } from './items/combinations.ts';
 export {

@@ -9,6 +9,7 @@ export { shareOfFuzzers } from './afl/fuzzers.ts';
 export { Importer } from './afl/importer.ts';
 export { prepareInstance } from './afl/resume.ts';
 export { Seats } from './afl/seats.ts';
+export { Workspace } from './children/workspace.ts';
 export { createCapturePipes } from './command/capture-pipe.ts';
 export { checkCommand, findProgram, startLimits } from './command/check.ts';
 export { MemoryKills } from './command/memory-kills.ts';

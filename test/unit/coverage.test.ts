@@ -10,7 +10,12 @@ import {
   SEGMENT_ENTRIES,
   type Candidate,
 } from '../../src/explore/index.ts';
-import { contentDigest, parseFeatures, type CoverageEntry } from '../../src/records/index.ts';
+import {
+  contentDigest,
+  parseFeatures,
+  parseMap,
+  type CoverageEntry,
+} from '../../src/records/index.ts';
 
 type Policy = Parameters<typeof judge>[2];
 
@@ -56,6 +61,15 @@ test('any line names an edge, and repeated lines count its hits', () => {
   });
   assert.deepEqual(parseFeatures('!hang').finding, { kind: 'hang' });
   assert.ok((parseFeatures('999999999999999:3').features?.[0] ?? Infinity) < 2 ** 25);
+});
+
+test('the parser for maps agrees with the general one on every text', () => {
+  const parts = ['', '0', '7', '000012', '130', '4194304', '9'.repeat(20), ':', '\n', ' ', '!hang'];
+  const lines = parts.flatMap((edge) => parts.map((count) => `${edge}:${count}`));
+  for (const first of [...lines, ...parts])
+    for (const second of [...lines, ...parts])
+      for (const text of [`${first}\n${second}\n`, `${first}\n${second}`])
+        assert.deepEqual(parseMap(text), parseFeatures(text).features, JSON.stringify(text));
 });
 
 const BATCH = [

@@ -26,7 +26,12 @@ export interface Measurement {
 /** The lowest count of each class, as in AFL++. */
 const CLASS_STARTS = [1, 2, 3, 4, 8, 16, 32, 128];
 
-const classOf = (count: number): number => CLASS_STARTS.findLastIndex((start) => count >= start);
+/** By count, up to the start of the last class. */
+const CLASS_OF = Array.from({ length: 129 }, (_, count) =>
+  CLASS_STARTS.findLastIndex((start) => count >= start),
+);
+
+const classOf = (count: number): number => CLASS_OF[count] ?? CLASSES - 1;
 
 export const edgeOf = (feature: number): number => Math.floor(feature / CLASSES);
 
@@ -54,6 +59,36 @@ export const parseFeatures = (text: string): Measurement => {
   const features = Array.from(counts, ([edge, count]) => CLASSES * edge + classOf(count));
   features.sort((a, b) => a - b);
   return finding === undefined ? { features } : { features, finding };
+};
+
+const ZERO = 0x30;
+const COLON = 0x3a;
+const NEWLINE = 0x0a;
+
+/**
+ * Returns the same features as `parseFeatures`. It is many times faster for the maps of
+ * `afl-showmap`, whose edges ascend, and of which there is one for each child.
+ */
+export const parseMap = (text: string): Measurement['features'] => {
+  const features: number[] = [];
+  let previous = -1;
+  let edge = -1;
+  let number = -1;
+  for (let at = 0; at < text.length; at++) {
+    const code = text.charCodeAt(at);
+    if (code >= ZERO && code < COLON && number < EDGES_MAX) {
+      number = 10 * Math.max(0, number) + code - ZERO;
+      continue;
+    }
+    if (code === COLON && edge < 0 && number > previous && number < EDGES_MAX) edge = number;
+    else if (code === NEWLINE && edge >= 0 && number > 0) {
+      features.push(CLASSES * edge + classOf(number));
+      previous = edge;
+      edge = -1;
+    } else return parseFeatures(text).features;
+    number = -1;
+  }
+  return edge < 0 && number < 0 ? features : parseFeatures(text).features;
 };
 
 export const signatureFeature = (features: readonly number[]): number =>

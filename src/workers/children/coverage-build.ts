@@ -7,7 +7,7 @@ import type { CoverageBuild } from '../../records/exploration/options.ts';
 import { FlockstepError, storeError } from '../../records/errors.ts';
 import { findProgram, locateProgram } from '../command/check.ts';
 import { scratchParent } from '../host-resources.ts';
-import { showmap, SHOWMAP } from './showmap.ts';
+import { SHOWMAP, Showmap } from './showmap.ts';
 
 const refuse = (why: string): never => {
   throw new FlockstepError('E_USAGE', `--coverage: ${why}`);
@@ -19,19 +19,15 @@ const probe = async (build: CoverageBuild): Promise<string> => {
   const directory = await mkdtemp(`${parent}/flockstep-probe-`).catch((error: unknown) => {
     throw storeError('make a directory in', parent, error);
   });
+  const showmap = new Showmap(build, directory);
   try {
-    const [inputs, maps] = [`${directory}/inputs`, `${directory}/maps`];
-    await Promise.all([mkdir(inputs), mkdir(maps)]);
-    writeFileSync(`${inputs}/0`, '\n');
-    const measured = await showmap(build, {
-      inputs,
-      maps,
-      current: `${directory}/current`,
-      count: 1,
-    });
+    await mkdir(`${directory}/inputs`);
+    writeFileSync(`${directory}/inputs/0`, '\n');
+    const measured = await showmap.measure('inputs', 1);
     if ('failed' in measured) return measured.failed.replace(/^[^:]*: /, '');
     return (measured.get(0)?.features?.length ?? 0) > 0 ? '' : 'no edge was reached';
   } finally {
+    await showmap.close();
     await rm(directory, { recursive: true, force: true });
   }
 };

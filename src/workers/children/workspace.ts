@@ -1,0 +1,181 @@
+/**
+ * A local directory in which one batch of files after another is measured:
+ *
+ *   inputs/     the files to measure, named by numbers, so that no name of a child reaches a tool
+ *   hangs/      the same for a second try
+ *
+ * It is reused, because making and removing directories costs more than a small batch.
+ */
+import { copyFileSync, mkdirSync, readFileSync, renameSync, unlinkSync } from 'node:fs';
+import { copyFile } from 'node:fs/promises';
+import { hashFile, hashSmallFile } from '../../fs/content.ts';
+import { yieldIfDue } from '../../fs/listing.ts';
+import { QUICK_REMOVAL_BYTES_MAX, removeGradually } from '../../fs/remove-gradually.ts';
+import type { Batch, IsKnown, MeasuredFile, Unmeasured } from '../../ports/children.ts';
+import { parseFeatures, type Measurement } from '../../records/exploration/features.ts';
+import type { CoverageBuild } from '../../records/exploration/options.ts';
+import { errnoOf, NO_SPACE_ERRNOS, storeError } from '../../records/errors.ts';
+import { Showmap } from './showmap.ts';
+
+export interface Source {
+  readonly name: string;
+  readonly path: string | Buffer;
+  /** A child is moved. Any other file is copied, because it may change or lie on another disk. */
+  readonly role: 'child' | 'input' | 'outside';
+  /** The executor's list of its features. */
+  readonly list?: string | Buffer | undefined;
+}
+
+export interface WorkspaceOptions {
+  /** Without it, the executor lists the features. */
+  readonly coverage: CoverageBuild | null;
+  /** Larger files are left out. */
+  readonly bytesMax: number;
+}
+
+type File = { -readonly [Key in keyof MeasuredFile]: MeasuredFile[Key] };
+
+export const makeDirectory = (path: string): void => {
+  try {
+    mkdirSync(path, { recursive: true, mode: 0o700 });
+  } catch (error) {
+    throw storeError('make', path, error);
+  }
+};
+
+/** A file that cannot be read is left out, but a full disk is no fault of that file. */
+const throwIfFull = (error: unknown, target: string): false => {
+  if (NO_SPACE_ERRNOS.has(errnoOf(error) ?? '')) throw storeError('write', target, error);
+  return false;
+};
+
+const move = (path: Source['path'], target: string): boolean => {
+  try {
+    renameSync(path, target);
+    return true;
+  } catch (error) {
+    return throwIfFull(error, target);
+  }
+};
+
+const copy = (path: Source['path'], target: string): Promise<boolean> =>
+  copyFile(path, target).then(
+    () => true,
+    (error: unknown) => throwIfFull(error, target),
+  );
+
+const listedIn = (list: Source['list']): Measurement => {
+  try {
+    return list === undefined ? { features: null } : parseFeatures(readFileSync(list, 'latin1'));
+  } catch {
+    return { features: null };
+  }
+};
+
+export class Workspace {
+  readonly #directory: string;
+  readonly #bytesMax: number;
+  readonly #showmap: Showmap | null;
+  /** The content of `inputs`, by number. */
+  #files: File[] = [];
+  /** The directory holds nothing else, or a later batch would measure that too. */
+  #isTidy = true;
+
+  constructor(directory: string, { coverage, bytesMax }: WorkspaceOptions) {
+    this.#directory = directory;
+    this.#bytesMax = bytesMax;
+    this.#showmap = coverage === null ? null : new Showmap(coverage, directory);
+  }
+
+  /** Call `clear` before the next batch. */
+  async measure(sources: readonly Source[], isKnown: IsKnown): Promise<Batch | Unmeasured> {
+    this.#isTidy = false;
+    // Made for each batch, because a cleaner of old temporary files may have removed it.
+    makeDirectory(`${this.#directory}/inputs`);
+    const skipped = await this.#bring(sources, isKnown);
+    const files = this.#files;
+    const measured = await this.#run();
+    if ('failed' in measured) return measured;
+    measured.forEach((measurement, number) => Object.assign(files[number] ?? {}, measurement));
+    this.#isTidy = true;
+    return { files, skipped };
+  }
+
+  /** Fills `inputs` with each new content once. Returns how many children or imports it left out. */
+  async #bring(sources: readonly Source[], isKnown: IsKnown): Promise<number> {
+    const files = this.#files;
+    const options = { maxBytes: this.#bytesMax };
+    const seen = new Set<string>();
+    let skipped = 0;
+    for (const source of sources) {
+      await yieldIfDue();
+      const { name, role } = source;
+      const isInput = role === 'input';
+      const path = `${this.#directory}/inputs/${files.length}`;
+      const isThere = role === 'child' ? move(source.path, path) : await copy(source.path, path);
+      const found = isThere
+        ? (hashSmallFile(path, options) ?? (await hashFile(path, options)))
+        : null;
+      if (
+        found?.kind === 'content' &&
+        (isInput || !(seen.has(found.sha256) || isKnown(found.sha256)))
+      ) {
+        const { sha256: content, bytes } = found;
+        const file: File = { name, path, content, bytes, isInput, features: [] };
+        files.push(this.#showmap === null ? Object.assign(file, listedIn(source.list)) : file);
+        seen.add(content);
+        continue;
+      }
+      if (isThere) unlinkSync(path);
+      if (!isInput) skipped += 1;
+    }
+    return skipped;
+  }
+
+  /** A hang counts only if it happens twice, because a busy host may delay any input. */
+  async #run(): Promise<Map<number, Measurement> | Unmeasured> {
+    const showmap = this.#showmap;
+    const count = this.#files.filter(({ bytes }) => bytes > 0).length;
+    if (showmap === null || count === 0) return new Map();
+    const first = await showmap.measure('inputs', count);
+    if ('failed' in first) return first;
+    if (this.#files.some(({ bytes }, number) => bytes > 0 && !first.has(number)))
+      return { failed: 'afl-showmap has not measured all children; is it older than AFL++ 4.00?' };
+    const hangs = [...first.keys()].filter((number) => first.get(number)?.finding?.kind === 'hang');
+    if (hangs.length === 0) return first;
+    const folder = `${this.#directory}/hangs`;
+    makeDirectory(folder);
+    for (const number of hangs)
+      copyFileSync(`${this.#directory}/inputs/${number}`, `${folder}/${number}`);
+    const second = await showmap.measure('hangs', hangs.length);
+    await removeGradually(folder);
+    return 'failed' in second ? second : new Map([...first, ...second]);
+  }
+
+  /** Removes the files of the batch. Returns false if the workspace is unfit for another one. */
+  async clear(): Promise<boolean> {
+    if (!this.#isTidy) return false;
+    const files = this.#files;
+    this.#files = [];
+    try {
+      for (const { path, bytes } of files) {
+        await yieldIfDue();
+        if (bytes <= QUICK_REMOVAL_BYTES_MAX) unlinkSync(path);
+        else await removeGradually(path);
+      }
+      return true;
+    } catch {
+      return false;
+    }
+  }
+
+  /** Ends a running measurement, and fails all later ones. */
+  async stop(): Promise<void> {
+    await this.#showmap?.close();
+  }
+
+  async remove(): Promise<void> {
+    await this.stop();
+    await removeGradually(this.#directory);
+  }
+}
