@@ -12,12 +12,12 @@ import { missingPrograms, repository } from './targets/support.ts';
 
 const skip = missingPrograms({ 'afl-clang-fast': 'afl++', 'afl-showmap': 'afl++', clang: 'clang' });
 
-const prepare = (t: TestContext, { hangMs = 5_000, parent = tmpdir() } = {}) => {
+const prepare = (t: TestContext, { hangMs = 5_000, parent = tmpdir(), words = ['@@'] } = {}) => {
   const root = mkdtempSync(join(parent, 'flockstep-showmap-'));
   // A directory in /dev/shm may forbid programs.
   const programs = mkdtempSync(join(tmpdir(), 'flockstep-showmap-'));
   const faulty = join(programs, 'faulty');
-  const options = { coverage: { argv: [faulty], digest: '', hangMs }, bytesMax: 1_000 };
+  const options = { coverage: { argv: [faulty, ...words], digest: '', hangMs }, bytesMax: 2 ** 22 };
   const workspace = new Workspace(join(root, 'workspace'), options);
   t.after(async () => {
     await workspace.stop();
@@ -25,13 +25,13 @@ const prepare = (t: TestContext, { hangMs = 5_000, parent = tmpdir() } = {}) => 
     for (const path of [root, programs]) rmSync(path, { recursive: true, force: true });
   });
   const source = join(repository, 'test/process/targets/faulty.c');
-  execFileSync('afl-clang-fast', ['-O0', '-o', faulty, source], { stdio: 'ignore' });
+  execFileSync('afl-clang-fast', ['-O0', '-DODD', '-o', faulty, source], { stdio: 'ignore' });
   const children = (...texts: string[]) => {
     mkdirSync(join(root, 'out'), { recursive: true });
     return texts.map((text, number) => {
       const path = join(root, 'out', `${number}`);
       writeFileSync(path, text);
-      return { name: text, path, role: 'child' as const };
+      return { name: `${number}`, path, role: 'child' as const };
     });
   };
   /** The kind of finding of each measured child, or its number of edges. */
@@ -46,13 +46,13 @@ const prepare = (t: TestContext, { hangMs = 5_000, parent = tmpdir() } = {}) => 
   const isHanging = () => targets().some((pid, _, all) => all.includes(parentOf(pid)));
   const untilHanging = () => waitUntil(isHanging, 'the hanging input');
   const untilGone = () => waitUntil(() => processesWith(faulty).length === 0, 'the processes end');
-  return { root, workspace, measure, untilHanging, untilGone };
+  return { root, workspace, measure, targets, untilHanging, untilGone };
 };
 
 test('a batch leaves nothing to the next one, which may be large', { skip }, async (t) => {
   const { root, measure } = prepare(t);
-  const [loop, crash, plain, empty] = await measure('Lx', 'A', 'x', 'x', '');
-  assert.deepEqual([crash, empty], ['crash', 0]);
+  const [loop, crash, plain, ...repeated] = await measure('Lx', 'A', 'x', 'x');
+  assert.deepEqual([crash, repeated], ['crash', []]);
   assert.ok(Number(loop) > Number(plain) && Number(plain) > 0);
   assert.deepEqual(await measure('y'), [plain]);
   for (const folder of ['inputs', 'maps'])
@@ -66,8 +66,25 @@ test('a batch leaves nothing to the next one, which may be large', { skip }, asy
   );
 });
 
+for (const words of [['@@'], []])
+  test(`empty and large inputs are run whole, from ${words[0] ?? 'stdin'}`, { skip }, async (t) => {
+    const { measure } = prepare(t, { words, hangMs: 500 });
+    const large = 'x'.repeat(2 ** 20);
+    const [plain, ...others] = await measure('x', '', `${large}!`, `${large}x`, `H${large}`);
+    assert.deepEqual(others, ['crash', 'crash', plain, 'hang']);
+    assert.deepEqual(await measure(''), ['crash']);
+  });
+
+test('what an input leaves running ends with the workspace', { skip }, async (t) => {
+  const { workspace, measure, targets, untilGone } = prepare(t);
+  await measure('F');
+  assert.notDeepEqual(targets(), []);
+  await workspace.stop();
+  await untilGone();
+});
+
 test('scratch may lie in /dev/shm', { skip: skip || !existsSync('/dev/shm') }, async (t) => {
-  assert.deepEqual(await prepare(t, { parent: '/dev/shm' }).measure('A'), ['crash']);
+  assert.deepEqual(await prepare(t, { parent: '/dev/shm' }).measure('A', ''), ['crash', 'crash']);
 });
 
 test('a stop ends the input that is running, and fails its batch', { skip }, async (t) => {

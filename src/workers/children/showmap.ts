@@ -1,10 +1,12 @@
 /**
- * Measures a folder of inputs with one call of `afl-showmap`, from AFL++ 4.00 on.
+ * Measures inputs with `afl-showmap`, from AFL++ 4.00 on.
  *
- * Without `-r`, version 4.04c drops the edges whose count is not a power of two. A batch writes
- * ordinary maps also for crashes and hangs, so only its messages tell them apart.
+ * Without `-r`, version 4.04c drops the edges whose count is not a power of two. It writes ordinary
+ * maps also for crashes and hangs, so only its messages tell them apart.
  */
+import { randomBytes } from 'node:crypto';
 import { readFileSync, unlinkSync } from 'node:fs';
+import { copyFile, rm } from 'node:fs/promises';
 import { stripVTControlCharacters } from 'node:util';
 import { yieldIfDue } from '../../fs/listing.ts';
 import { Child, type ChildEnd } from '../../fs/process/child.ts';
@@ -14,6 +16,7 @@ import { parseMap, type Finding, type Measurement } from '../../records/explorat
 import type { CoverageBuild } from '../../records/exploration/options.ts';
 import { boundedText, messageOf } from '../../records/errors.ts';
 import { createCapturePipes, type CapturePipe } from '../command/capture-pipe.ts';
+import { killMarked, markedEnvironment } from '../command/process-group.ts';
 import { signalName } from '../command/starter.ts';
 
 export const SHOWMAP = 'afl-showmap';
@@ -26,13 +29,21 @@ const STOP_MS = 2_000;
 /** These variables change the messages or the maps. */
 const WITHHELD = /^AFL_(?:QUIET|DEBUG|DEBUG_CHILD|CMIN_\w+)$/;
 
+/** A batch skips an empty input, and reads only this much of a larger one. */
+const BATCH_BYTES_MAX = 1024 * 1024;
+/** Outside a batch, the program would inherit both streams of `afl-showmap`. */
+const REDIRECTED = ['/bin/sh', '-c', 'exec "$@" <"$0" >/dev/null'];
+
+export const fitsBatch = (bytes: number): boolean => bytes > 0 && bytes <= BATCH_BYTES_MAX;
+
 const FATE = /^Processing .*\/(\d+)$|^\+\+\+ Program (?:killed by signal (\d+)|timed)/gm;
 const ERROR = /(?:PROGRAM ABORT|SYSTEM ERROR) : .*|aborted by user/;
+const UNNAMED = -1;
 
-/** By the number of each input that the messages name. */
+/** By the number of each input. The messages about a single input name none. */
 const findingsIn = (messages: string): Map<number, Finding | null> => {
   const findings = new Map<number, Finding | null>();
-  let number = -1;
+  let number = UNNAMED;
   for (const match of messages.matchAll(FATE)) {
     if (match[1] !== undefined) {
       number = Number(match[1]);
@@ -41,6 +52,13 @@ const findingsIn = (messages: string): Map<number, Finding | null> => {
     else findings.set(number, { kind: 'crash', signal: signalName(Number(match[2])) });
   }
   return findings;
+};
+
+const takeMap = (path: string, finding: Finding | null): Measurement => {
+  // Node reads UTF-8 in one native call.
+  const features = parseMap(readFileSync(path, 'utf8'));
+  unlinkSync(path);
+  return finding === null ? { features } : { features, finding };
 };
 
 /** Why the call has failed, or ''. */
@@ -52,89 +70,94 @@ const faultOf = ({ status, signal, startError }: ChildEnd, messages: string): st
   return status === null || status > 3 ? `it ended with ${signal ?? `status ${status}`}` : '';
 };
 
-const failure = (why: string): Unmeasured => ({
-  failed: boundedText(`${SHOWMAP} could not measure with --coverage: ${why}`),
+const failure = (error: unknown): Unmeasured => ({
+  failed: boundedText(`${SHOWMAP} could not measure with --coverage: ${messageOf(error)}`),
 });
 
-/** Made once, because reading the environment is slow. */
-let environment: NodeJS.ProcessEnv | undefined;
-
-const makeEnvironment = (): NodeJS.ProcessEnv => {
+const environmentWith = (mark: string): NodeJS.ProcessEnv => {
   const inherited = Object.entries(exactEnvironment()).filter(([name]) => !WITHHELD.test(name));
-  return { ...Object.fromEntries(inherited), AFL_PRINT_FILENAMES: '1' };
+  return markedEnvironment({ ...Object.fromEntries(inherited), AFL_PRINT_FILENAMES: '1' }, mark);
 };
 
+/** Calls of one instance must not overlap. */
 export class Showmap {
   readonly #build: CoverageBuild;
   readonly #directory: string;
+  /** Finds the processes that inputs have left behind, in sessions of their own. */
+  readonly #mark = randomBytes(16).toString('hex');
+  readonly #environment = environmentWith(this.#mark);
   /** Takes the messages, because Node's own pipe would wake this process for each line. */
   #pipe: CapturePipe | null = null;
   #child: Child | null = null;
   #isClosed = false;
 
-  /** Uses the names `maps` and `current` in `directory`, which is an absolute path. */
+  /** Uses the names `map`, `maps` and `current` in `directory`, which is an absolute path. */
   constructor(build: CoverageBuild, directory: string) {
     this.#build = build;
-    this.#directory = directory;
+    // `afl-showmap` takes a map below /dev/, as in /dev/shm, for a device that exists already.
+    this.#directory = `/.${directory}`;
   }
 
   /**
-   * Measures the `count` files in this folder of the directory, which are named by numbers. An empty
-   * input is not run, and has no measurement. Calls must not overlap.
+   * Measures the `count` files in this folder of the directory, which are named by numbers. The
+   * result is valid for those that `fitsBatch` accepts.
    */
   async measure(folder: string, count: number): Promise<Map<number, Measurement> | Unmeasured> {
-    if (this.#isClosed) return failure('it was stopped');
+    const maps = `${this.#directory}/maps`;
+    const options = ['-i', `${this.#directory}/${folder}`, '-o', maps, '--'];
     try {
-      const { end, messages } = await this.#run(folder, count);
-      const fault = faultOf(end, messages);
-      return fault === '' ? await this.#takeMaps(messages) : failure(fault);
+      const measurements = new Map<number, Measurement>();
+      for (const [number, finding] of findingsIn(await this.#run(options, count))) {
+        await yieldIfDue();
+        measurements.set(number, takeMap(`${maps}/${number}`, finding));
+      }
+      return measurements;
     } catch (error) {
-      return failure(messageOf(error));
+      return failure(error);
     }
   }
 
-  async #run(folder: string, count: number): Promise<{ end: ChildEnd; messages: string }> {
+  /** Measures a file of any size. It costs as much as dozens in a batch. */
+  async measureAlone(path: string): Promise<Measurement | Unmeasured> {
+    const [map, current] = [`${this.#directory}/map`, `${this.#directory}/current`];
+    try {
+      // The program may change the file that it gets.
+      await copyFile(path, current);
+      const messages = await this.#run(['-o', map, '--', ...REDIRECTED, current], 1);
+      await rm(current, { force: true });
+      return takeMap(map, findingsIn(messages).get(UNNAMED) ?? null);
+    } catch (error) {
+      return failure(error);
+    }
+  }
+
+  /** Returns the messages, and throws if the call fails. */
+  async #run(words: readonly string[], count: number): Promise<string> {
+    if (this.#isClosed) throw new Error('it was stopped');
+    const { argv, hangMs } = this.#build;
     const pipe = (this.#pipe ??= createCapturePipes(1)[0] as CapturePipe);
     const chunks: Buffer[] = [];
     pipe.onData = (chunk) => {
       chunks.push(chunk);
       return null;
     };
-    const child = this.#start(folder, pipe.hold());
+    const common = ['-r', '-t', `${hangMs}`, '-H', `${this.#directory}/current`];
+    const child = new Child(SHOWMAP, [...common, ...words, ...argv], {
+      // Its own process group, so that the terminal's INT lets it finish like a command.
+      detached: true,
+      stdio: ['ignore', pipe.hold(), 'ignore'],
+      env: this.#environment,
+    });
     this.#child = child;
     pipe.listen();
-    child.setDeadline(Math.min(TIMER_MS_MAX, START_MS + 2 * count * this.#build.hangMs), STOP_MS);
+    child.setDeadline(Math.min(TIMER_MS_MAX, START_MS + 2 * count * hangMs), STOP_MS);
     const end = await child.ended;
     this.#child = null;
     if (pipe.finish() === 'held') this.#closePipe();
-    return { end, messages: stripVTControlCharacters(Buffer.concat(chunks).toString()) };
-  }
-
-  #start(folder: string, stdout: number): Child {
-    const { argv, hangMs } = this.#build;
-    const directory = this.#directory;
-    // Without "/.", a map in /dev/shm would be taken for a device that exists already.
-    const files = ['-i', `${directory}/${folder}`, '-o', `/.${directory}/maps`];
-    const options = ['-r', '-t', `${hangMs}`, ...files, '-H', `${directory}/current`];
-    return new Child(SHOWMAP, [...options, '--', ...argv], {
-      // Its own process group, so that the terminal's INT lets it finish like a command.
-      detached: true,
-      stdio: ['ignore', stdout, 'ignore'],
-      env: (environment ??= makeEnvironment()),
-    });
-  }
-
-  async #takeMaps(messages: string): Promise<Map<number, Measurement>> {
-    const measurements = new Map<number, Measurement>();
-    for (const [number, finding] of findingsIn(messages)) {
-      await yieldIfDue();
-      const path = `${this.#directory}/maps/${number}`;
-      // Node reads UTF-8 in one native call.
-      const features = parseMap(readFileSync(path, 'utf8'));
-      unlinkSync(path);
-      measurements.set(number, finding === null ? { features } : { features, finding });
-    }
-    return measurements;
+    const messages = stripVTControlCharacters(Buffer.concat(chunks).toString());
+    const fault = faultOf(end, messages);
+    if (fault !== '') throw new Error(fault);
+    return messages;
   }
 
   #closePipe(): void {
@@ -142,7 +165,7 @@ export class Showmap {
     this.#pipe = null;
   }
 
-  /** Ends a running measurement, and fails all later ones. */
+  /** Ends a running measurement and what earlier ones have left running, and fails all later ones. */
   async close(): Promise<void> {
     this.#isClosed = true;
     // On TERM it kills the input that is running, which KILL would leave behind.
@@ -150,5 +173,6 @@ export class Showmap {
     this.#child?.setDeadline(STOP_MS);
     await this.#child?.ended;
     this.#closePipe();
+    killMarked(this.#mark);
   }
 }

@@ -15,7 +15,7 @@ import type { Batch, IsKnown, MeasuredFile, Unmeasured } from '../../ports/child
 import { parseFeatures, type Measurement } from '../../records/exploration/features.ts';
 import type { CoverageBuild } from '../../records/exploration/options.ts';
 import { errnoOf, NO_SPACE_ERRNOS, storeError } from '../../records/errors.ts';
-import { Showmap } from './showmap.ts';
+import { fitsBatch, Showmap } from './showmap.ts';
 
 export interface Source {
   readonly name: string;
@@ -32,8 +32,6 @@ export interface WorkspaceOptions {
   /** Larger files are left out. */
   readonly bytesMax: number;
 }
-
-type File = { -readonly [Key in keyof MeasuredFile]: MeasuredFile[Key] };
 
 export const makeDirectory = (path: string): void => {
   try {
@@ -72,12 +70,14 @@ const listedIn = (list: Source['list']): Measurement => {
   }
 };
 
+const isHang = (measurement?: Measurement): boolean => measurement?.finding?.kind === 'hang';
+
 export class Workspace {
   readonly #directory: string;
   readonly #bytesMax: number;
   readonly #showmap: Showmap | null;
   /** The content of `inputs`, by number. */
-  #files: File[] = [];
+  #files: MeasuredFile[] = [];
   /** The directory holds nothing else, or a later batch would measure that too. */
   #isTidy = true;
 
@@ -93,12 +93,12 @@ export class Workspace {
     // Made for each batch, because a cleaner of old temporary files may have removed it.
     makeDirectory(`${this.#directory}/inputs`);
     const skipped = await this.#bring(sources, isKnown);
-    const files = this.#files;
-    const measured = await this.#run();
-    if ('failed' in measured) return measured;
-    measured.forEach((measurement, number) => Object.assign(files[number] ?? {}, measurement));
+    const showmap = this.#showmap;
+    const failure =
+      showmap && ((await this.#runBatch(showmap)) ?? (await this.#runOthers(showmap)));
+    if (failure !== null) return failure;
     this.#isTidy = true;
-    return { files, skipped };
+    return { files: this.#files, skipped };
   }
 
   /** Fills `inputs` with each new content once. Returns how many children or imports it left out. */
@@ -121,8 +121,8 @@ export class Workspace {
         (isInput || !(seen.has(found.sha256) || isKnown(found.sha256)))
       ) {
         const { sha256: content, bytes } = found;
-        const file: File = { name, path, content, bytes, isInput, features: [] };
-        files.push(this.#showmap === null ? Object.assign(file, listedIn(source.list)) : file);
+        const listed = listedIn(this.#showmap === null ? source.list : undefined);
+        files.push({ name, path, content, bytes, isInput, ...listed });
         seen.add(content);
         continue;
       }
@@ -133,23 +133,42 @@ export class Workspace {
   }
 
   /** A hang counts only if it happens twice, because a busy host may delay any input. */
-  async #run(): Promise<Map<number, Measurement> | Unmeasured> {
-    const showmap = this.#showmap;
-    const count = this.#files.filter(({ bytes }) => bytes > 0).length;
-    if (showmap === null || count === 0) return new Map();
-    const first = await showmap.measure('inputs', count);
-    if ('failed' in first) return first;
-    if (this.#files.some(({ bytes }, number) => bytes > 0 && !first.has(number)))
+  async #runBatch(showmap: Showmap): Promise<Unmeasured | null> {
+    const files = this.#files;
+    const numbers = [...files.keys()].filter((number) => fitsBatch(files[number]?.bytes ?? 0));
+    if (numbers.length === 0) return null;
+    const measured = await showmap.measure('inputs', files.length);
+    if ('failed' in measured) return measured;
+    if (!numbers.every((number) => measured.has(number)))
       return { failed: 'afl-showmap has not measured all children; is it older than AFL++ 4.00?' };
-    const hangs = [...first.keys()].filter((number) => first.get(number)?.finding?.kind === 'hang');
-    if (hangs.length === 0) return first;
+    const hangs = numbers.filter((number) => isHang(measured.get(number)));
+    const again = hangs.length === 0 ? null : await this.#runAgain(showmap, hangs);
+    if (again !== null && 'failed' in again) return again;
+    for (const number of numbers)
+      Object.assign(files[number] as MeasuredFile, again?.get(number) ?? measured.get(number));
+    return null;
+  }
+
+  async #runAgain(showmap: Showmap, numbers: readonly number[]): ReturnType<Showmap['measure']> {
     const folder = `${this.#directory}/hangs`;
     makeDirectory(folder);
-    for (const number of hangs)
+    for (const number of numbers)
       copyFileSync(`${this.#directory}/inputs/${number}`, `${folder}/${number}`);
-    const second = await showmap.measure('hangs', hangs.length);
+    const measured = await showmap.measure('hangs', numbers.length);
     await removeGradually(folder);
-    return 'failed' in second ? second : new Map([...first, ...second]);
+    return measured;
+  }
+
+  /** Measures the files that are too large for a batch, and an empty one. */
+  async #runOthers(showmap: Showmap): Promise<Unmeasured | null> {
+    for (const file of this.#files.filter(({ bytes }) => !fitsBatch(bytes))) {
+      const first = await showmap.measureAlone(file.path);
+      const measured =
+        'failed' in first || !isHang(first) ? first : await showmap.measureAlone(file.path);
+      if ('failed' in measured) return measured;
+      Object.assign(file, measured);
+    }
+    return null;
   }
 
   /** Removes the files of the batch. Returns false if the workspace is unfit for another one. */

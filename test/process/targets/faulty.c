@@ -12,6 +12,10 @@ int main(int count, char **words) {
 #endif
   if (bytes[0] == 'S') *(volatile int *)0 = 1;
   while (bytes[0] == 'H') sleep(1);
+#ifdef ODD
+  if (length == 0 || (fseek(file, -1, SEEK_END) == 0 && getc(file) == '!')) abort();
+  if (bytes[0] == 'F' && fork() == 0) sleep(600);
+#endif
   if (bytes[0] == 'L')
     for (size_t at = 0; at < length; at++) putchar(bytes[at]);
   return bytes[0] == 'E' ? 3 : 0;
