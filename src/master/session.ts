@@ -10,6 +10,7 @@ import { FlockstepError, boundedText, isFlockstepError, messageOf } from '../rec
 import { shareOf } from '../records/items/input-share.ts';
 import type { PayloadStatistics } from '../records/generated/payload-statistics.ts';
 import type { Frame, View } from '../records/record-kinds.ts';
+import { plural } from '../records/text/words.ts';
 import { endsJob } from '../members/rules/view-change.ts';
 import { describeMember, rankIn } from '../members/rules/view.ts';
 import { timeLimitReason } from './deadline.ts';
@@ -160,14 +161,15 @@ export class Session {
     own.update({ lifecycle: 'left' });
     own.flush();
     const summary = this.summary();
-    const left = `${this.isIncomplete ? 'at least ' : ''}${summary.items - summary.done - summary.failed}`;
+    const open = plural(summary.items - summary.done - summary.failed, 'item');
+    const left = `${this.isIncomplete ? 'at least ' : ''}${open}`;
     if (this.proof === null) {
       const timeUp = timeLimitReason(this.membership.control);
       const cause = timeUp === '' ? 'on request' : `in time (${timeUp})`;
       const why = alone
         ? // The other masters may have the same time limit, so do not promise that they go on.
-          `left ${cause}${timeUp === '' ? '; the others go on' : ''} with ${left} items left`
-        : `stopped ${cause} with ${left} items left`;
+          `left ${cause}${timeUp === '' ? '; the others go on' : ''} with ${left} left`
+        : `stopped ${cause} with ${left} left`;
       const error = failures ?? explorer?.end ?? new FlockstepError('E_INTERRUPTED', why);
       const ended = this.outcome(error, summary);
       return alone ? { ...ended, othersGoOn: true } : ended;

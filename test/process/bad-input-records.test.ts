@@ -112,7 +112,7 @@ const makeStoppedJob = async (t: TestContext, ground: Ground, isStored = false):
   running.child.kill('SIGTERM');
   ground.allow();
   const ended = await running.ended;
-  assertRefused(ended, 'E_INTERRUPTED', /with \d items left/);
+  assertRefused(ended, 'E_INTERRUPTED', /with \d items? left/);
   rmSync(join(ground.path, 'go'));
 };
 
