@@ -8,6 +8,7 @@ import { contentDigest, type Status } from '../../src/records/index.ts';
 import { openBrowser, openReport } from '../support/browser.ts';
 import { golden, maskRun } from '../support/golden.ts';
 import { isLong } from '../support/long.ts';
+import { processesWith, signalEach } from '../support/processes.ts';
 import { parsePrometheus, valueOf } from '../support/prometheus.ts';
 import { askUntil, flockstep, makeGround, reportIn, waitUntil, type Ended } from './cli-helpers.ts';
 import { missingPrograms, programPath, repository } from './targets/support.ts';
@@ -151,6 +152,15 @@ test(
     assert.ok(job.executions().includes('E 0 '));
   },
 );
+
+test('what a child leaves running in the coverage build ends with the job', { skip }, async (t) => {
+  const job = prepare(t, 'printf F >"$2/c"; [ "$(cat "$1")" = seed ] || cat /proc/*/comm >marks');
+  t.after(() => signalEach(processesWith(job.path('faulty')), 'SIGKILL'));
+  job.build('-O0', '-DODD');
+  await job.call(0, `${EXPLORE} --coverage ${job.path('faulty')} -- ./executor {} {out}`);
+  assert.ok(job.executions().includes('faulty'), 'the child has left a process');
+  await waitUntil(() => processesWith(job.path('faulty')).length === 0, 'the process ends');
+});
 
 const SLOW = `
 echo "$(cat "$1")" >>marks

@@ -17,7 +17,11 @@ const prepare = (t: TestContext, { hangMs = 5_000, parent = tmpdir(), words = ['
   // A directory in /dev/shm may forbid programs.
   const programs = mkdtempSync(join(tmpdir(), 'flockstep-showmap-'));
   const faulty = join(programs, 'faulty');
-  const options = { coverage: { argv: [faulty, ...words], digest: '', hangMs }, bytesMax: 2 ** 22 };
+  const options = {
+    coverage: { argv: [faulty, ...words], digest: '', hangMs },
+    bytesMax: 2 ** 22,
+    mark: 'test',
+  };
   const workspace = new Workspace(join(root, 'workspace'), options);
   t.after(async () => {
     await workspace.stop();
@@ -46,7 +50,7 @@ const prepare = (t: TestContext, { hangMs = 5_000, parent = tmpdir(), words = ['
   const isHanging = () => targets().some((pid, _, all) => all.includes(parentOf(pid)));
   const untilHanging = () => waitUntil(isHanging, 'the hanging input');
   const untilGone = () => waitUntil(() => processesWith(faulty).length === 0, 'the processes end');
-  return { root, workspace, measure, targets, untilHanging, untilGone };
+  return { root, workspace, measure, untilHanging, untilGone };
 };
 
 test('a batch leaves nothing to the next one, which may be large', { skip }, async (t) => {
@@ -74,14 +78,6 @@ for (const words of [['@@'], []])
     assert.deepEqual(others, ['crash', 'crash', plain, 'hang']);
     assert.deepEqual(await measure(''), ['crash']);
   });
-
-test('what an input leaves running ends with the workspace', { skip }, async (t) => {
-  const { workspace, measure, targets, untilGone } = prepare(t);
-  await measure('F');
-  assert.notDeepEqual(targets(), []);
-  await workspace.stop();
-  await untilGone();
-});
 
 test('scratch may lie in /dev/shm', { skip: skip || !existsSync('/dev/shm') }, async (t) => {
   assert.deepEqual(await prepare(t, { parent: '/dev/shm' }).measure('A', ''), ['crash', 'crash']);

@@ -1,11 +1,12 @@
 /** Finds the program of `--coverage` and tries it, so that a wrong one costs one clear message. */
-import { hash } from 'node:crypto';
+import { hash, randomBytes } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { mkdir, mkdtemp, rm } from 'node:fs/promises';
 import { hashFile } from '../../fs/content.ts';
 import type { CoverageBuild } from '../../records/exploration/options.ts';
 import { FlockstepError, storeError } from '../../records/errors.ts';
 import { findProgram, locateProgram } from '../command/check.ts';
+import { killMarked } from '../command/process-group.ts';
 import { scratchParent } from '../host-resources.ts';
 import { SHOWMAP, Showmap } from './showmap.ts';
 
@@ -19,7 +20,8 @@ const probe = async (build: CoverageBuild): Promise<string> => {
   const directory = await mkdtemp(`${parent}/flockstep-probe-`).catch((error: unknown) => {
     throw storeError('make a directory in', parent, error);
   });
-  const showmap = new Showmap(build, directory);
+  const mark = randomBytes(16).toString('hex');
+  const showmap = new Showmap(build, directory, mark);
   try {
     await mkdir(`${directory}/inputs`);
     writeFileSync(`${directory}/inputs/0`, '\n');
@@ -28,6 +30,7 @@ const probe = async (build: CoverageBuild): Promise<string> => {
     return (measured.get(0)?.features?.length ?? 0) > 0 ? '' : 'no edge was reached';
   } finally {
     await showmap.close();
+    killMarked(mark);
     await rm(directory, { recursive: true, force: true });
   }
 };

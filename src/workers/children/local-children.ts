@@ -6,6 +6,7 @@
  * The scratch directory is registered with neighbours.ts, so the next master on this host removes
  * it after a crash.
  */
+import { randomBytes } from 'node:crypto';
 import { rm } from 'node:fs/promises';
 import { removeGradually } from '../../fs/remove-gradually.ts';
 import { walkTree, type WalkEntry } from '../../fs/walk.ts';
@@ -14,6 +15,7 @@ import type { Assignment } from '../../ports/workers.ts';
 import type { ExploreOptions } from '../../records/exploration/options.ts';
 import { isFlockstepError } from '../../records/errors.ts';
 import { OUTPUT_FILES_MAX } from '../../records/limits.ts';
+import { killMarked } from '../command/process-group.ts';
 import { scratchParent } from '../host-resources.ts';
 import { Neighbours, newScratch } from '../neighbours.ts';
 import { equipped } from './engines.ts';
@@ -32,6 +34,7 @@ export interface LocalChildrenOptions {
 export class LocalChildren implements ChildrenPort {
   readonly #options: LocalChildrenOptions;
   readonly #root = newScratch(scratchParent());
+  readonly #mark = randomBytes(16).toString('hex');
   /** By the name of the batch that each holds. */
   readonly #busy = new Map<string, Workspace>();
   readonly #idle: Workspace[] = [];
@@ -115,7 +118,7 @@ export class LocalChildren implements ChildrenPort {
   #newWorkspace(): Workspace {
     const { explore, bytesMax } = this.#options;
     const directory = `${this.#root}/workspace-${++this.#made}`;
-    return new Workspace(directory, { coverage: explore.coverage, bytesMax });
+    return new Workspace(directory, { coverage: explore.coverage, bytesMax, mark: this.#mark });
   }
 
   async remove(batch: string): Promise<void> {
@@ -141,6 +144,7 @@ export class LocalChildren implements ChildrenPort {
     const neighbours = this.#neighbours;
     this.#neighbours = null;
     await this.#stopAll();
+    killMarked(this.#mark);
     await rm(this.#root, { recursive: true, force: true }).catch(() => undefined);
     await neighbours?.close();
   }

@@ -4,7 +4,6 @@
  * Without `-r`, version 4.04c drops the edges whose count is not a power of two. It writes ordinary
  * maps also for crashes and hangs, so only its messages tell them apart.
  */
-import { randomBytes } from 'node:crypto';
 import { readFileSync, unlinkSync } from 'node:fs';
 import { copyFile, rm } from 'node:fs/promises';
 import { stripVTControlCharacters } from 'node:util';
@@ -16,7 +15,7 @@ import { parseMap, type Finding, type Measurement } from '../../records/explorat
 import type { CoverageBuild } from '../../records/exploration/options.ts';
 import { boundedText, messageOf } from '../../records/errors.ts';
 import { createCapturePipes, type CapturePipe } from '../command/capture-pipe.ts';
-import { killMarked, markedEnvironment } from '../command/process-group.ts';
+import { markedEnvironment } from '../command/process-group.ts';
 import { signalName } from '../command/starter.ts';
 
 export const SHOWMAP = 'afl-showmap';
@@ -83,17 +82,19 @@ const environmentWith = (mark: string): NodeJS.ProcessEnv => {
 export class Showmap {
   readonly #build: CoverageBuild;
   readonly #directory: string;
-  /** Finds the processes that inputs have left behind, in sessions of their own. */
-  readonly #mark = randomBytes(16).toString('hex');
-  readonly #environment = environmentWith(this.#mark);
+  readonly #environment: NodeJS.ProcessEnv;
   /** Takes the messages, because Node's own pipe would wake this process for each line. */
   #pipe: CapturePipe | null = null;
   #child: Child | null = null;
   #isClosed = false;
 
-  /** Uses the names `map`, `maps` and `current` in `directory`, which is an absolute path. */
-  constructor(build: CoverageBuild, directory: string) {
+  /**
+   * Uses the names `map`, `maps` and `current` in `directory`, which is an absolute path. With
+   * `mark`, `killMarked` finds the processes that inputs leave running.
+   */
+  constructor(build: CoverageBuild, directory: string, mark: string) {
     this.#build = build;
+    this.#environment = environmentWith(mark);
     // `afl-showmap` takes a map below /dev/, as in /dev/shm, for a device that exists already.
     this.#directory = `/.${directory}`;
   }
@@ -165,7 +166,7 @@ export class Showmap {
     this.#pipe = null;
   }
 
-  /** Ends a running measurement and what earlier ones have left running, and fails all later ones. */
+  /** Ends a running measurement, and fails all later ones. */
   async close(): Promise<void> {
     this.#isClosed = true;
     // On TERM it kills the input that is running, which KILL would leave behind.
@@ -173,6 +174,5 @@ export class Showmap {
     this.#child?.setDeadline(STOP_MS);
     await this.#child?.ended;
     this.#closePipe();
-    killMarked(this.#mark);
   }
 }

@@ -31,6 +31,8 @@ export interface WorkspaceOptions {
   readonly coverage: CoverageBuild | null;
   /** Larger files are left out. */
   readonly bytesMax: number;
+  /** Marks the processes of the coverage build. */
+  readonly mark: string;
 }
 
 export const makeDirectory = (path: string): void => {
@@ -81,10 +83,10 @@ export class Workspace {
   /** The directory holds nothing else, or a later batch would measure that too. */
   #isTidy = true;
 
-  constructor(directory: string, { coverage, bytesMax }: WorkspaceOptions) {
+  constructor(directory: string, { coverage, bytesMax, mark }: WorkspaceOptions) {
     this.#directory = directory;
     this.#bytesMax = bytesMax;
-    this.#showmap = coverage === null ? null : new Showmap(coverage, directory);
+    this.#showmap = coverage === null ? null : new Showmap(coverage, directory, mark);
   }
 
   /** Call `clear` before the next batch. */
