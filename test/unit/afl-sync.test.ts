@@ -96,13 +96,17 @@ test('an exporter waits for a file that it cannot see, and changes nothing if it
   );
 });
 
-const importing = (sync: ReturnType<typeof directory>, answers: boolean[] = []) => {
+const importing = (
+  sync: ReturnType<typeof directory>,
+  answers: boolean[] = [],
+  warn: (text: string) => void = assert.fail,
+) => {
   let offered: string[] = [];
   let nowMs = 0;
   const importer = new Importer(sync.root, 'build', {
     epoch,
     clock: { now: () => nowMs },
-    warn: assert.fail,
+    warn,
     offer: (files) => {
       offered.push(...files.map(({ path }) => fs.readFileSync(path, 'utf8')));
       return Promise.resolve(answers.shift() ?? true);
@@ -114,6 +118,19 @@ const importing = (sync: ReturnType<typeof directory>, answers: boolean[] = []) 
     return offered;
   };
 };
+
+test('the importer warns once if no fuzzer appears', async (t) => {
+  for (const [name, expected] of Object.entries({ 'notes/a': 1, 'one/queue/id:000000': 0 })) {
+    const sync = directory(t);
+    const warnings: string[] = [];
+    const run = importing(sync, [], (text) => warnings.push(text));
+    await run(100);
+    assert.equal(warnings.length, 0);
+    sync.write(name, 'text');
+    await run(200);
+    assert.equal(warnings.length, expected, name);
+  }
+});
 
 test('the importer offers whole finds of others, crashes first, and no copies', async (t) => {
   const sync = directory(t);

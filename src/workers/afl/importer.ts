@@ -22,6 +22,8 @@ const FILES_AT_ONCE = { crashes: 256, queue: 256, hangs: 4 };
 const SETTLED_MS = 3_000;
 /** Every directory is listed at this interval, for file systems that keep no times for them. */
 const RELIST_MS = 300_000;
+/** Fuzzers may start later, but a directory that stays without any is probably the wrong one. */
+const FIRST_INSTANCE_MS = 120_000;
 
 type Kind = keyof typeof FILES_AT_ONCE;
 
@@ -62,6 +64,7 @@ export class Importer {
   readonly #waiting = new Map<string, Waiting>();
   readonly #unreadable = new Set<string>();
   #offered: Set<string> | null = null;
+  #warnAtMs: number | null = null;
 
   /** `build` is the digest of the coverage build: another one may find other files new. */
   constructor(sync: string, build: string, context: ImporterContext) {
@@ -74,6 +77,7 @@ export class Importer {
   /** One round. */
   async run(mayOffer: () => boolean): Promise<void> {
     await this.#scan();
+    this.#warnIfAlone();
     for (const kind of ['crashes', 'queue', 'hangs'] as const) {
       const whole = await this.#whole(kind);
       // Few hangs in each round, so that they delay nothing else.
@@ -88,6 +92,15 @@ export class Importer {
     await this.#scan();
     await this.#whole('crashes');
     await this.#offer((await this.#whole('crashes')).slice(0, FILES_AT_ONCE.crashes), true);
+  }
+
+  #warnIfAlone(): void {
+    const { clock, warn } = this.#context;
+    this.#warnAtMs ??= clock.now() + FIRST_INSTANCE_MS;
+    if (clock.now() < this.#warnAtMs) return;
+    this.#warnAtMs = Infinity;
+    if (![...this.#folders.values()].some((folders) => folders.includes('queue')))
+      warn(`--afl-sync: no instance of afl-fuzz has appeared in ${this.#sync} so far`);
   }
 
   async #scan(): Promise<void> {
