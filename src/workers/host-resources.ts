@@ -52,7 +52,7 @@ export const scratchParent = (): string => {
   return named.find(isThere) ?? '/tmp';
 };
 
-const makePrivateDirectory = (path: string): void => {
+export const makePrivateDirectory = (path: string): void => {
   try {
     mkdirSync(path, { recursive: true, mode: 0o700 });
   } catch (error) {

@@ -16,10 +16,10 @@ import type { ExploreOptions } from '../../records/exploration/options.ts';
 import { isFlockstepError } from '../../records/errors.ts';
 import { OUTPUT_FILES_MAX } from '../../records/limits.ts';
 import { killMarked } from '../command/process-group.ts';
-import { scratchParent } from '../host-resources.ts';
+import { makePrivateDirectory, scratchParent } from '../host-resources.ts';
 import { Neighbours, newScratch } from '../neighbours.ts';
 import { equipped } from './engines.ts';
-import { makeDirectory, Workspace, type Source } from './workspace.ts';
+import { Workspace, type Source } from './workspace.ts';
 
 const FEATURES = '.features';
 
@@ -58,7 +58,7 @@ export class LocalChildren implements ChildrenPort {
 
   equip(batch: string, worker: number, assignment: Assignment): Assignment {
     const out = this.outOf(batch);
-    makeDirectory(out);
+    makePrivateDirectory(out);
     const pruningMap = `${this.#root}/pruning-${worker}`;
     return equipped(assignment, { ...this.#options, out, pruningMap });
   }

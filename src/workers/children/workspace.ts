@@ -6,7 +6,7 @@
  *
  * It is reused, because making and removing directories costs more than a small batch.
  */
-import { copyFileSync, mkdirSync, readFileSync, renameSync, unlinkSync } from 'node:fs';
+import { copyFileSync, readFileSync, renameSync, unlinkSync } from 'node:fs';
 import { copyFile } from 'node:fs/promises';
 import { hashFile, hashSmallFile } from '../../fs/content.ts';
 import { yieldIfDue } from '../../fs/listing.ts';
@@ -15,6 +15,7 @@ import type { Batch, IsKnown, MeasuredFile, Unmeasured } from '../../ports/child
 import { parseFeatures, type Measurement } from '../../records/exploration/features.ts';
 import type { CoverageBuild } from '../../records/exploration/options.ts';
 import { errnoOf, NO_SPACE_ERRNOS, storeError } from '../../records/errors.ts';
+import { makePrivateDirectory } from '../host-resources.ts';
 import { fitsBatch, Showmap } from './showmap.ts';
 
 export interface Source {
@@ -34,14 +35,6 @@ export interface WorkspaceOptions {
   /** Marks the processes of the coverage build. */
   readonly mark: string;
 }
-
-export const makeDirectory = (path: string): void => {
-  try {
-    mkdirSync(path, { recursive: true, mode: 0o700 });
-  } catch (error) {
-    throw storeError('make', path, error);
-  }
-};
 
 /** A file that cannot be read is left out, but a full disk is no fault of that file. */
 const throwIfFull = (error: unknown, target: string): false => {
@@ -93,7 +86,7 @@ export class Workspace {
   async measure(sources: readonly Source[], isKnown: IsKnown): Promise<Batch | Unmeasured> {
     this.#isTidy = false;
     // Made for each batch, because a cleaner of old temporary files may have removed it.
-    makeDirectory(`${this.#directory}/inputs`);
+    makePrivateDirectory(`${this.#directory}/inputs`);
     const skipped = await this.#bring(sources, isKnown);
     const showmap = this.#showmap;
     const failure =
@@ -153,7 +146,7 @@ export class Workspace {
 
   async #runAgain(showmap: Showmap, numbers: readonly number[]): ReturnType<Showmap['measure']> {
     const folder = `${this.#directory}/hangs`;
-    makeDirectory(folder);
+    makePrivateDirectory(folder);
     for (const number of numbers)
       copyFileSync(`${this.#directory}/inputs/${number}`, `${folder}/${number}`);
     const measured = await showmap.measure('hangs', numbers.length);
