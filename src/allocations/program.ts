@@ -11,6 +11,8 @@ export type Environment = Readonly<Record<string, string | undefined>>;
 
 export interface ProgramOptions {
   readonly environment: NodeJS.ProcessEnv;
+  /** The working directory. Left out: that of this process. */
+  readonly directory?: string | undefined;
   readonly timeoutMs: number;
 }
 
@@ -49,11 +51,12 @@ const causeIn = (stderr: string, program: string): string =>
 /** Resolves to the lines of the output. Throws E_BATCH, whose details are a ProgramFailure. */
 export const runProgram = async (
   [program = '', ...words]: readonly string[],
-  { environment, timeoutMs }: ProgramOptions,
+  { environment, directory, timeoutMs }: ProgramOptions,
 ): Promise<string[]> => {
   const child = new Child(program, words, {
     stdio: ['ignore', 'pipe', 'pipe'],
     env: environment,
+    cwd: directory,
     stderrCharactersMax: STDERR_CHARACTERS_MAX,
   });
   const lines: string[] = [];

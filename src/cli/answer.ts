@@ -4,10 +4,7 @@
  * module of a bundle, and all below it, twice.
  */
 import { statSync } from 'node:fs';
-import { add } from './steering/add.ts';
-import { cancel } from './steering/cancel.ts';
-import { pauseOrResume } from './steering/pause.ts';
-import { stop } from './steering/stop.ts';
+import { add, cancel, pauseOrResume, stop } from './steering/commands.ts';
 import { agent } from './commands/agent.ts';
 import { completion } from './commands/completion.ts';
 import { doctor } from './commands/doctor.ts';

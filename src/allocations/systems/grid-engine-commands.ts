@@ -34,12 +34,11 @@ export const cleaned = (environment: Environment): NodeJS.ProcessEnv => {
   return Object.fromEntries(Object.entries(environment).filter(([name]) => isKept(name)));
 };
 
-export const ask = (
-  command: readonly string[],
-  environment: Environment = exactEnvironment(),
-): Promise<string[]> =>
+/** With the `stored` variables of `submit`, the command also runs in the directory of `submit`. */
+export const ask = (command: readonly string[], stored?: Environment): Promise<string[]> =>
   runProgram(command, {
-    environment: cleaned(environment),
+    environment: cleaned(stored ?? exactEnvironment()),
+    directory: stored?.['PWD'],
     timeoutMs: /^q(sub|del)$/.test(command[0] ?? '') ? CHANGE_TIMEOUT_MS : QUESTION_TIMEOUT_MS,
   });
 

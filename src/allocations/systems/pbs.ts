@@ -49,6 +49,7 @@ const submit: BatchSystem['submit'] = async (jobs, script, options) => {
   const after = await stillLive(jobs, options.after ?? []);
   const lines = await runProgram(submitCommand(jobs, script, { ...options, after }), {
     environment: exportedFor(jobs, options.environment ?? exactEnvironment()),
+    directory: options.environment?.['PWD'],
     timeoutMs: REQUEST_TIMEOUT_MS,
   }).catch((error: FlockstepError) => {
     throw refusalIfCertain(error);

@@ -32,13 +32,12 @@ export const onCluster = (cluster: string | undefined): string[] =>
 
 export const isSeveral = (cluster = ''): boolean => cluster === 'all' || cluster.includes(',');
 
-export const ask = (
-  command: readonly string[],
-  environment: Environment = exactEnvironment(),
-): Promise<string[]> => {
+/** With the `stored` variables of `submit`, the command also runs in the directory of `submit`. */
+export const ask = (command: readonly string[], stored?: Environment): Promise<string[]> => {
   const isQuestion = /^s(queue|info)$/.test(command[0] ?? '') || command.includes('show');
   return runProgram(command, {
-    environment: cleaned(environment),
+    environment: cleaned(stored ?? exactEnvironment()),
+    directory: stored?.['PWD'],
     timeoutMs: isQuestion ? QUESTION_TIMEOUT_MS : TIMEOUT_MS,
   });
 };

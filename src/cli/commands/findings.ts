@@ -23,7 +23,7 @@ import { withFormerVariables } from '../../workers/crashes/former-variables.ts';
 import { reproducingCommand } from '../../workers/crashes/reproducing-command.ts';
 import { namedPlace, typedPlace, type Parsed } from '../flags/parse.ts';
 import { printData, printMessage, printRecord, printWarning } from '../output.ts';
-import { NOT_BEGUN } from '../steering/queued.ts';
+import { NOT_BEGUN } from '../../api/steering/queued.ts';
 import { minimizeEach, type Minimization } from './findings-minimize.ts';
 import { openExploration } from './results-findings.ts';
 

@@ -9,7 +9,7 @@ import { plural } from '../../words/words.ts';
 import { openCoordinationForReading, openForReading } from '../../fs/open.ts';
 import { namedPlace, type Parsed } from '../flags/parse.ts';
 import { printRecord } from '../output.ts';
-import { openForWriting } from '../steering/request.ts';
+import { openForWriting } from '../steering/requester.ts';
 
 const ACTIONS_SHOWN = 50;
 

@@ -18,7 +18,7 @@ import { revokeLeases, type HeldLease, type Released } from '../../ledger/leases
 import { PeerRegister, pollQuietly } from '../../members/peers.ts';
 import { NO_REGISTER, type MemberLiveness } from '../../job/liveness.ts';
 import { QueuedJob } from '../../allocations/queued-job.ts';
-import { NOT_BEGUN } from '../steering/queued.ts';
+import { NOT_BEGUN } from '../../api/steering/queued.ts';
 import { openJob, type JobLedger, type JobReader } from '../../job/open.ts';
 import { findItems, ID_CHARACTERS_MIN } from '../../job/results/item-query.ts';
 import { placeAmong } from '../../job/locate.ts';

@@ -18,7 +18,7 @@ import type { ItemState } from '../../records/items/item.ts';
 import { layout } from '../../records/layout.ts';
 import { printable } from '../../words/words.ts';
 import { DATA, printMessage } from '../output.ts';
-import { StatusFollower } from '../submit/follower.ts';
+import { StatusFollower } from '../../api/status/follower.ts';
 
 const POLL_MS = 500;
 /** A search for an item may read the whole ledger, so it pauses this many times as long as it took. */

@@ -23,7 +23,7 @@ import {
   type Searchable,
 } from '../../job/results/item-query.ts';
 import { QueuedJob } from '../../allocations/queued-job.ts';
-import { NOT_BEGUN } from '../steering/queued.ts';
+import { NOT_BEGUN } from '../../api/steering/queued.ts';
 import { openJob, portsOf, readJobLedger, type JobLedger } from '../../job/open.ts';
 import { findStarted } from '../../job/started-item.ts';
 import { placeAmong, type JobPlace } from '../../job/locate.ts';

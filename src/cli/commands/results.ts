@@ -4,7 +4,7 @@ import { wantsColour } from '../../text/format.ts';
 import { openResults, type QueuedJob } from '../../allocations/queued-job.ts';
 import type { ItemResult } from '../../job/results/item-result.ts';
 import { plural } from '../../words/words.ts';
-import { NOT_BEGUN } from '../steering/queued.ts';
+import { NOT_BEGUN } from '../../api/steering/queued.ts';
 import { exportResults } from './export.ts';
 import { findingsTable } from './results-findings.ts';
 import type { FlagValues } from '../flags/flags.ts';

@@ -2,22 +2,13 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { invariant } from '../../records/assert.ts';
 import { statusText } from '../../text/status-text.ts';
-import { statusOf } from '../../job/status-record.ts';
 import { isStatus, whyStatus, type Status } from '../../records/generated/status.ts';
-import { QueuedJob } from '../../allocations/queued-job.ts';
-import { readAllocations } from '../../allocations/queue.ts';
-import type { RealDirectory } from '../../fs/directory.ts';
-import { lastSubmissionNumber } from '../../allocations/submission.ts';
 import { openCoordinationForReading } from '../../fs/open.ts';
-import { statusBeforeJob, statusWithAllocations } from '../../text/allocations.ts';
-import { isPausedInQueue } from '../steering/queued.ts';
-import { StatusFollower } from '../submit/follower.ts';
-import { statusWithQueued } from '../submit/queued-status.ts';
-import { findJob, requireJob, type JobReader } from '../../job/open.ts';
+import { openUnlessQueued, readStatus } from '../../api/status/status.ts';
+import { StatusFollower } from '../../api/status/follower.ts';
 import { FuzzerReader } from '../../job/fuzzers.ts';
 import { placeOfJob, type JobPlace } from '../../job/locate.ts';
 import { namedPlace, type Parsed } from '../flags/parse.ts';
-import { readState } from '../../job/state.ts';
 import { printRecord, terminalColumns } from '../output.ts';
 
 /** Used when standard output is not a terminal of known width. */
@@ -31,23 +22,8 @@ const print = (record: Status, json: boolean): Promise<number> => {
   return printRecord(record, { json }, () => statusText(record, columns));
 };
 
-/** Null if a job was submitted and has not begun. Throws E_DIRECTORY if there is no job at all. */
-const openUnlessQueued = async (directory: RealDirectory): Promise<JobReader | null> => {
-  const job = await findJob(directory);
-  const isQueued = job?.hasLedger() !== true && lastSubmissionNumber(directory) > 0;
-  return isQueued ? null : requireJob(job, directory.root, 'status');
-};
-
-export const printStatus = async ({ dir, output }: JobPlace, isJson: boolean): Promise<number> => {
-  const directory = openCoordinationForReading(dir);
-  const job = await openUnlessQueued(directory);
-  const isPaused = job === null && (await isPausedInQueue(directory));
-  const record = job === null ? statusBeforeJob(isPaused) : statusOf(await readState(job));
-  const queued = record.state === 'running' ? null : await QueuedJob.open(directory);
-  const counts = (await queued?.counts()) ?? null;
-  const withFuzzers = await new FuzzerReader(output).addTo(statusWithQueued(record, counts));
-  return print(statusWithAllocations(withFuzzers, await readAllocations(directory)), isJson);
-};
+export const printStatus = async (place: JobPlace, isJson: boolean): Promise<number> =>
+  print(await readStatus(place), isJson);
 
 /** Prints one record a second for `top`, until standard input is closed. */
 const follow = async ({ dir, output }: JobPlace): Promise<number> => {

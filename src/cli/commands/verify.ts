@@ -12,7 +12,7 @@ import { auditDirectory, type Audit } from '../../job/audit.ts';
 import { placeOfJob } from '../../job/locate.ts';
 import { findJob } from '../../job/open.ts';
 import { FlockstepError } from '../../records/errors.ts';
-import { NOT_BEGUN, openSubmission } from '../steering/queued.ts';
+import { NOT_BEGUN, openSubmission } from '../../api/steering/queued.ts';
 import { namedPlace, type Parsed } from '../flags/parse.ts';
 import { printRecord } from '../output.ts';
 

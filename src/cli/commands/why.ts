@@ -12,7 +12,11 @@ import { printable } from '../../words/words.ts';
 import { hangingRecord, whyRecord, whyText } from '../../text/why-record.ts';
 import { isWhy, whyWhy } from '../../records/generated/why.ts';
 import { spawnSelf } from '../spawn-self.ts';
-import { readQueuedFacts, whyWithQueued, type QueuedFacts } from '../submit/queued-status.ts';
+import {
+  readQueuedFacts,
+  whyWithQueued,
+  type QueuedFacts,
+} from '../../api/status/queued-status.ts';
 import { placeOfJob } from '../../job/locate.ts';
 import { namedPlace, placesOf, typedPlace, type Parsed } from '../flags/parse.ts';
 import { printRecord } from '../output.ts';

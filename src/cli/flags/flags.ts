@@ -24,14 +24,14 @@ import {
   integer,
   memoryLimit,
   limit,
-  orColumn,
   runId,
   seconds,
   text,
   type ValueKind,
-} from './values.ts';
-import { causes, delays, orGrowing } from './value-lists.ts';
+} from '../../api/options/values.ts';
+import { causes, delays } from '../../api/options/value-lists.ts';
 import { LOCK_OPTIONS } from '../../records/lock-kinds.ts';
+import { ITEM_SECONDS_MAX, NEED_VALUES } from '../../api/options/column-needs.ts';
 
 interface FlagOptions {
   /** The option of a master that gets the flag's value as it is. */
@@ -76,8 +76,6 @@ const toggle = (help: string, options?: OptionsOfFlag<boolean>): FlagSpec<boolea
   ...options,
 });
 
-/** One week. Node's timers cannot wait longer than 24.8 days. */
-const ITEM_SECONDS_MAX = 604_800;
 const YEAR_SECONDS = 31_536_000;
 const HEADER_LINE_MAX = 1_000_000;
 const RENEWALS_MAX = 100_000;
@@ -346,10 +344,7 @@ const RESOURCES = {
     { notForwarded },
   ),
   timeout: flag(
-    orColumn(
-      orGrowing(seconds(0, ITEM_SECONDS_MAX), { example: '1h,4h', needsUnits: false }),
-      orGrowing(seconds(0, ITEM_SECONDS_MAX), { example: '1h,4h', needsUnits: true }),
-    ),
+    NEED_VALUES.timeout,
     'time limit of one attempt; 0 = none; with a list such as 1h,4h, an item that runs out of time ' +
       'gets the next value',
     { fallback: '0' },
@@ -367,7 +362,7 @@ const RESOURCES = {
     { option: 'maxInterruptions', notForAgent },
   ),
   'cpus-per-item': flag(
-    orColumn(integer('N', 1, 4096)),
+    NEED_VALUES['cpus-per-item'],
     'processors that one command uses; fewer commands run at once, and OMP_NUM_THREADS and similar ' +
       'variables are set unless you have set them',
     { notForAgent },
@@ -376,7 +371,7 @@ const RESOURCES = {
     notForAgent,
   }),
   'memory-per-item': flag(
-    orColumn(orGrowing(bytes(), { example: '4G,16G', needsUnits: true })),
+    NEED_VALUES['memory-per-item'],
     'memory that one command needs; only as many run at once as fit the host or the batch job; ' +
       'with a list such as 4G,16G, an item that runs out of memory gets the next value',
     { notForAgent },
@@ -386,7 +381,7 @@ const RESOURCES = {
     { option: 'enforceMemory', notForAgent },
   ),
   'gpus-per-item': flag(
-    orColumn(integer('N', 1, 64), integer('N', 0, 64)),
+    NEED_VALUES['gpus-per-item'],
     'GPUs that one command has to itself, named in CUDA_VISIBLE_DEVICES and its equivalents',
     { notForAgent },
   ),

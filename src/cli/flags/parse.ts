@@ -7,7 +7,7 @@ import type { Environment } from '../../site/environment.ts';
 import { FlockstepError } from '../../records/errors.ts';
 import { FLAGS, environmentName, type FlagName, type FlagSpec, type FlagValues } from './flags.ts';
 import { COMMANDS, type CommandSpec } from './table.ts';
-import { readSwitch, refuseValue } from './values.ts';
+import { readSwitch, refuseValue } from '../../api/options/values.ts';
 import type { NamedPlace } from '../../job/locate.ts';
 import { requireUtf8 } from '../../fs/process/raw-bytes.ts';
 import { printWarning } from '../output.ts';

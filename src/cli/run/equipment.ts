@@ -8,7 +8,7 @@ import { timeText } from '../../words/error-text.ts';
 import { devicesHere, type Devices } from '../../workers/devices.ts';
 import { allowedProcessors, tasksetHere, type PinOptions } from '../../workers/pinning.ts';
 import type { FlagValues } from '../flags/flags.ts';
-import { isColumn, plainValue } from '../flags/values.ts';
+import { isColumn, plainValue } from '../../api/options/values.ts';
 import { itemNeedsOf, type HostCapacity } from './item-needs.ts';
 import { memoryOptionsOf } from './limit-options.ts';
 import { jobEndHere } from '../../site/job-end.ts';

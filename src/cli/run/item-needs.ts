@@ -1,15 +1,10 @@
-/** Reads the needs of items from the columns that `--timeout` and the `--…-per-item` flags name. */
-import { invariant } from '../../records/assert.ts';
+/** The needs of a run's items, if its flags name columns, and the share of the host that they may use. */
 import { FlockstepError } from '../../records/errors.ts';
-import {
-  NO_RESOURCES,
-  type ItemNeeds,
-  type NeedColumn,
-  type Needs,
-} from '../../records/items/needs.ts';
-import { FLAGS, type FlagValues } from '../flags/flags.ts';
+import type { ItemNeeds } from '../../records/items/needs.ts';
+import type { FlagValues } from '../flags/flags.ts';
 import type { Parsed } from '../flags/parse.ts';
-import { bareMemoryNotice, isColumn, plainValue } from '../flags/values.ts';
+import { bareMemoryNotice, isColumn } from '../../api/options/values.ts';
+import { NEED_VALUES, needsOfColumns, type NeedFlag } from '../../api/options/column-needs.ts';
 
 export interface HostCapacity {
   readonly processors: number;
@@ -24,75 +19,15 @@ export interface HostCapacity {
   readonly deviceMasters?: number;
 }
 
-/** The need that each flag gives. */
-const NEEDS = {
-  timeout: 'timeoutMs',
-  'cpus-per-item': 'cpus',
-  'memory-per-item': 'memoryBytes',
-  'gpus-per-item': 'gpus',
-} as const;
-
-const STEPS = { timeout: 'timeoutSteps', 'memory-per-item': 'memorySteps' } as const;
-
-type NeedFlag = keyof typeof NEEDS;
-
-const CELL_CHARACTERS_SHOWN = 80;
-
 const columnsOf = (values: FlagValues): { flag: NeedFlag; column: string }[] =>
-  (Object.keys(NEEDS) as NeedFlag[]).flatMap((flag) => {
+  (Object.keys(NEED_VALUES) as NeedFlag[]).flatMap((flag) => {
     const value = values[flag];
     return isColumn(value) ? [{ flag, column: value.column }] : [];
   });
 
-const needsReader =
-  (columns: ReturnType<typeof columnsOf>): ItemNeeds['of'] =>
-  (cells) => {
-    const needs: { -readonly [Key in keyof Needs]: Needs[Key] } = { ...NO_RESOURCES };
-    for (const { flag, column } of columns) {
-      const source = `--${flag} {${column}}`;
-      const text = cells.find(({ name }) => name === column)?.value.trim();
-      if (text === undefined) return { refusal: `${source}: there is no such column` };
-      const kind = FLAGS[flag].value?.cell;
-      invariant(kind !== undefined, 'a flag that names a column can read its cells');
-      // An empty cell asks for the least: one processor, nothing else, and no time limit.
-      const amount = text === '' ? Number(flag === 'cpus-per-item') : kind.read(text);
-      if (amount === undefined) {
-        const shown = JSON.stringify(text.slice(0, CELL_CHARACTERS_SHOWN));
-        return { refusal: `${source}: ${shown} is not ${kind.accepts}` };
-      }
-      needs[NEEDS[flag]] = plainValue(amount) ?? 0;
-      if (typeof amount !== 'number' && (flag === 'timeout' || flag === 'memory-per-item'))
-        needs[STEPS[flag]] = amount;
-    }
-    return needs;
-  };
-
-const noticeReader =
-  (columns: readonly NeedColumn[]): NonNullable<ItemNeeds['noticeOf']> =>
-  (cells) => {
-    const column = columns.find(({ flag }) => flag === 'memory-per-item')?.column;
-    const cell = cells.find(({ name }) => name === column);
-    return cell ? bareMemoryNotice(`--memory-per-item {${cell.name}}`, cell.value) : null;
-  };
-
 /** The notice for a size that --memory-per-item gives to all items, or null. */
 export const noticeOfMemoryFlag = ({ texts }: Parsed): string | null =>
   bareMemoryNotice('--memory-per-item', texts.get('memory-per-item')?.at(-1) ?? '');
-
-export const needsOfColumns = (columns: readonly NeedColumn[]): ItemNeeds => ({
-  of: needsReader(
-    columns.flatMap(({ flag, column }) =>
-      Object.hasOwn(NEEDS, flag) ? [{ flag: flag as NeedFlag, column }] : [],
-    ),
-  ),
-  noticeOf: noticeReader(columns),
-});
-
-/** The flags that name columns in the batch script of `submit`. It has each on a line of its own. */
-export const columnsInScript = (script: string): NeedColumn[] =>
-  [...script.matchAll(/^ {2}'--([a-z-]+)=\{([^']+)\}' \\$/gm)].map(
-    ([, flag = '', column = '']) => ({ flag, column }),
-  );
 
 /**
  * Null if no flag names a column. Throws E_USAGE if one does and the items are files. The masters
@@ -124,8 +59,7 @@ export const itemNeedsOf = (
   };
   return {
     columns,
-    of: needsReader(columns),
-    noticeOf: noticeReader(columns),
+    ...needsOfColumns(columns),
     cpuShare: amount('cpus-per-item', Math.max(1, processors / siblings)),
     ...(columns.some(({ flag }) => flag !== 'timeout') ? { capacity } : {}),
     ...(isColumn(values.timeout) ? { timeoutColumn: values.timeout.column } : {}),

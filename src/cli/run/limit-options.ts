@@ -3,7 +3,7 @@ import type { MasterOptions } from '../../master/options.ts';
 import { refuseUsage } from '../../records/errors.ts';
 import type { Parsed } from '../flags/parse.ts';
 import { isExploring } from '../flags/unused.ts';
-import { plainValues } from '../flags/values.ts';
+import { plainValues } from '../../api/options/values.ts';
 
 /** Throws E_USAGE for a limit that nothing would apply. */
 export const limitOptionsOf = (

@@ -13,7 +13,7 @@ import { MASTER_DEFAULTS, type MasterOptions } from '../../master/options.ts';
 import type { Launched } from '../../site/launcher.ts';
 import type { Parsed } from '../flags/parse.ts';
 import { optionsOfFlags, WORKERS_MAX, type FlagValues } from '../flags/flags.ts';
-import { isColumn, plainValue } from '../flags/values.ts';
+import { isColumn, plainValue } from '../../api/options/values.ts';
 import { limitOptionsOf } from './limit-options.ts';
 
 /** The paths among the options of the host are absolute, except for several `input` paths. */

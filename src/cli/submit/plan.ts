@@ -10,7 +10,7 @@ import { silentLog } from '../../ports/log.ts';
 import { FlockstepError, isFlockstepError, refuseUsage } from '../../records/errors.ts';
 import { NO_RESOURCES, RESOURCES, raisedNeeds, type Resources } from '../../records/items/needs.ts';
 import type { FlagValues } from '../flags/flags.ts';
-import { plainValue, plainValues } from '../flags/values.ts';
+import { plainValue, plainValues } from '../../api/options/values.ts';
 import { hostOptions } from '../run/run.ts';
 import type { Settings } from '../run/settings.ts';
 

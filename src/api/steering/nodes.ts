@@ -1,4 +1,5 @@
 /** The part of `pause`, `resume` and `add` that concerns the batch jobs of `submit`. */
+import { accessSync, constants } from 'node:fs';
 import { followUp, mayBeContinued } from '../../allocations/follow-up.ts';
 import { forgetQueue } from '../../allocations/queue.ts';
 import { shortageIn } from '../../allocations/native-options.ts';
@@ -34,8 +35,9 @@ const change = async (
 ): Promise<NodeChange> => {
   if (submission.record.user !== process.getuid?.())
     return failure('the batch jobs are unchanged, because they belong to another user');
-  // Relative paths in the options of the batch jobs start from the directory of `submit`.
-  if (!(await submission.isPaused())) process.chdir(submission.environment?.['PWD'] ?? '.');
+  // Batch jobs are submitted from the directory of `submit`, so it must still be there.
+  if (!(await submission.isPaused()))
+    accessSync(submission.environment?.['PWD'] ?? '.', constants.X_OK);
   const { submitted, cancelled, trouble } = await reconcile(submission, options);
   await forgetQueue(submission);
   const failed = (await submission.isPaused())

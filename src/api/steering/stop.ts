@@ -7,16 +7,7 @@ import type { Confirmation } from '../../steering/confirm.ts';
 import { storeStop } from '../../steering/store.ts';
 import { stopAllocations, stoppedText, type StoppedAllocations } from '../../allocations/stop.ts';
 import { StoredSubmission } from '../../allocations/submission.ts';
-import { placeOfJob } from '../../job/locate.ts';
-import { namedPlace, type Parsed } from '../flags/parse.ts';
-import {
-  confirm,
-  NO_MASTER,
-  openSteerable,
-  printOutcome,
-  withinAnswerTimeout,
-  type Steerable,
-} from './request.ts';
+import { confirm, NO_MASTER, answerOf, type Answer, type Steerable } from './request.ts';
 
 const SILENT =
   'a master has been silent for the --member-ttl; if it only hangs, its commands may run until it goes on and stops';
@@ -34,13 +25,13 @@ const linesOf = ({ isLive, isSilent, hasEnded, trouble }: Confirmation, now: boo
 
 /** Masters of an earlier release read no stored request, and take a stop only as a call. */
 const stopEarlierMasters = (
-  parsed: Parsed,
-  { job, key }: Steerable,
+  { job, key, withinAnswerTimeout }: Steerable,
+  now: boolean,
 ): Promise<Confirmation | null> =>
-  withinAnswerTimeout(parsed, async (signal) => {
+  withinAnswerTimeout(async (signal) => {
     if (job === null || !(await hasEarlierMasters(job.ports, job.view, signal))) return null;
     const { epoch, run } = job.view;
-    const args = { kind: parsed.values.now === true ? 'now' : 'drain' };
+    const args = { kind: now ? 'now' : 'drain' };
     const call = { epoch, run: () => run, key, procedure: 'flockstep.stop', args, signal };
     const answer = await callRoot(job.ports, call).catch(() => null);
     if (answer?.kind === 'replied' && answer.ok) {
@@ -72,9 +63,7 @@ const endRunning = async (
   return { ...before, running: 0, ...rest, cancelled: before.cancelled + (rest?.cancelled ?? 0) };
 };
 
-export const stop = async (parsed: Parsed): Promise<number> => {
-  const now = parsed.values.now === true;
-  const steerable = await openSteerable(parsed, placeOfJob(parsed.operands[0], namedPlace(parsed)));
+export const stopJob = async (steerable: Steerable, now: boolean): Promise<Answer> => {
   const { ports, job, directory } = steerable;
   // Opened once, so that a submission made while this command waits is left alone.
   const submission = await StoredSubmission.open(directory);
@@ -82,12 +71,12 @@ export const stop = async (parsed: Parsed): Promise<number> => {
   const { record } = await storeStop(ports, job?.view.epoch ?? null, { now, submission: named });
   const waiting = await endBatchJobs(submission, false);
   const confirmation =
-    (await stopEarlierMasters(parsed, steerable)) ?? (await confirm(parsed, steerable, record));
+    (await stopEarlierMasters(steerable, now)) ?? (await confirm(steerable, record));
   const allocations = waiting !== null && now ? await endRunning(submission, waiting) : waiting;
   const { unconfirmed } = confirmation;
   const isPartial = allocations !== null && allocations.trouble !== '';
   const batchJobs = allocations === null ? {} : { batchJobsCancelled: allocations.cancelled };
-  return printOutcome(parsed, { record, confirmation, isPartial, unconfirmed, ...batchJobs }, [
+  return answerOf('stop', { record, confirmation, isPartial, unconfirmed, ...batchJobs }, [
     ...linesOf(confirmation, now),
     ...(allocations === null ? [] : [printable(stoppedText(allocations))]),
   ]);

@@ -1,16 +1,15 @@
 /** `pause` and `resume`. */
 import { storePause } from '../../steering/store.ts';
-import { placeOfJob } from '../../job/locate.ts';
-import { namedPlace, type Parsed } from '../flags/parse.ts';
 import { askForNodes, giveBackNodes } from './nodes.ts';
 import { NOT_BEGUN, queuedJob } from './queued.ts';
 import {
   checkRelease,
   confirm,
   NO_MASTER,
-  openSteerable,
-  printOutcome,
+  answerOf,
+  type Answer,
   tooEarly,
+  type Steerable,
 } from './request.ts';
 
 interface Situation {
@@ -38,15 +37,13 @@ const lineOf = ({ paused, changed, isLive, isQueued, hasNodes }: Situation): str
     : 'the job was paused already';
 };
 
-export const pauseOrResume = async (parsed: Parsed): Promise<number> => {
-  const paused = parsed.command.name === 'pause';
-  const steerable = await openSteerable(parsed, placeOfJob(parsed.operands[0], namedPlace(parsed)));
+export const setPaused = async (steerable: Steerable, paused: boolean): Promise<Answer> => {
   const queued = await queuedJob(steerable.directory);
   const epoch = steerable.job?.view.epoch ?? queued?.epoch;
   if (epoch === undefined) throw tooEarly(steerable);
-  await checkRelease(parsed, steerable);
+  await checkRelease(steerable);
   const { record, before } = await storePause(steerable.ports, epoch, paused);
-  const confirmation = await confirm(parsed, steerable, record);
+  const confirmation = await confirm(steerable, record);
   const { isLive, unconfirmed, trouble } = confirmation;
   const changed = before.paused !== paused;
   const { directory } = steerable;
@@ -59,8 +56,8 @@ export const pauseOrResume = async (parsed: Parsed): Promise<number> => {
     hasNodes: nodes !== null,
   });
   const { lines = [], isPartial = false, fields = {} } = nodes ?? {};
-  return printOutcome(
-    parsed,
+  return answerOf(
+    paused ? 'pause' : 'resume',
     { record, confirmation, isPartial, changed, unconfirmed, ...fields },
     [...(trouble === '' ? [line] : []), ...lines],
   );

@@ -7,7 +7,6 @@ import type { Confirmation } from '../../steering/confirm.ts';
 import { storeHeldCancel } from '../../steering/store.ts';
 import type { StoredRequest } from '../../records/record-kinds.ts';
 import { printable } from '../../words/words.ts';
-import type { Parsed } from '../flags/parse.ts';
 import { confirm, type Steerable } from './request.ts';
 
 const BEGUN = 'a master has begun meanwhile, and may have missed it: cancel the items again';
@@ -36,7 +35,6 @@ const checkUnique = (names: ReadonlySet<string>, results: readonly ItemResult[])
 
 /** `found` are the items to cancel, among all `results` of the queued job. */
 export const cancelInQueue = async (
-  parsed: Parsed,
   { steerable, queued }: { readonly steerable: Steerable; readonly queued: QueuedJob },
   { found, results }: Record<'found' | 'results', readonly ItemResult[]>,
 ): Promise<{ record: StoredRequest; confirmation: Confirmation }> => {
@@ -52,7 +50,7 @@ export const cancelInQueue = async (
   );
   // A master reads these requests once, when it begins to list.
   const hasBegun = (await QueuedJob.open(steerable.directory)) === null;
-  const confirmation = await confirm(parsed, steerable, record);
+  const confirmation = await confirm(steerable, record);
   const outcomes = found.map(outcomeOf);
   const trouble = hasBegun ? BEGUN : confirmation.trouble;
   return {

@@ -11,21 +11,20 @@ import { storeAdd, storeRetry } from '../../steering/store.ts';
 import { storedSelector } from '../../steering/target.ts';
 import type { JobReader } from '../../job/open.ts';
 import { readState } from '../../job/state.ts';
-import type { Parsed } from '../flags/parse.ts';
-import { printWarning } from '../output.ts';
-import { columnsInScript, needsOfColumns } from '../run/item-needs.ts';
-import { findInputs, hostOf, type AddedInputs, type Target } from './added-inputs.ts';
+import { findInputs, type AddedInputs, type Target } from './added-inputs.ts';
 import { askForNodes, whyTooLarge } from './nodes.ts';
 import { countingQueued, NOT_BEGUN, openSubmission, queuedJob, scriptOf } from './queued.ts';
 import {
   checkRelease,
   confirm,
   NO_MASTER,
-  openSteerable,
-  printOutcome,
+  answerOf,
+  type Answer,
   tooEarly,
   type Steerable,
 } from './request.ts';
+import type { HostOptions } from '../host.ts';
+import { columnsInScript, needsOfColumns } from '../options/column-needs.ts';
 
 /** New items are numbered after the known ones, so the job's own list would repeat their numbers. */
 const checkPositions = (command: string, isListed: boolean): void => {
@@ -59,7 +58,7 @@ const targetOf = async (steerable: Steerable): Promise<Target> => {
 
 /** Refuses items that the flags of the submission, or else of the last run, could not read or run. */
 const storeInputs = async (
-  { ports, directory, job }: Steerable,
+  { ports, directory, job, say }: Steerable,
   { epoch, selector }: Target,
   { items }: AddedInputs,
   retryFailed: boolean,
@@ -73,7 +72,7 @@ const storeInputs = async (
   const why = whyUnreadable(needs, items) ?? (await whyTooLarge(directory, needs, items));
   if (why !== null) refuseUsage(`nothing was added: ${why}`);
   const doubted = items.find(({ parameters = [] }) => needs.noticeOf?.(parameters));
-  if (doubted !== undefined) printWarning(needs.noticeOf?.(doubted.parameters ?? []) ?? '');
+  if (doubted !== undefined) say(`warning: ${needs.noticeOf?.(doubted.parameters ?? [])}`);
   const nextSelection = submission === null ? undefined : (job?.view.view ?? 0) + 1;
   return storeAdd(ports, epoch, items, { retryFailed, nextSelection, applied: selector?.applied });
 };
@@ -93,20 +92,22 @@ const whoRuns = ({ selector }: Target, { added, open }: ControlAdded): string =>
   return `${NO_MASTER}: the next run with the same input options, or none, runs them`;
 };
 
-export const add = async (parsed: Parsed): Promise<number> => {
-  const { place, host } = hostOf(parsed);
-  const retryFailed = parsed.values['retry-failed'] === true;
-  const steerable = await openSteerable(parsed, place);
-  await checkRelease(parsed, steerable);
+/** `host` names the inputs. If it is null, all failed items run again. */
+export const addItems = async (
+  steerable: Steerable,
+  host: HostOptions | null,
+  retryFailed: boolean,
+): Promise<Answer> => {
+  await checkRelease(steerable);
   const target = await targetOf(steerable);
-  const inputs = host === null ? null : await findInputs(target, host);
+  const inputs = host === null ? null : await findInputs(target, host, steerable.say);
   const predicted = predictAdd(target.selector, inputs?.items ?? null, retryFailed);
   const recount = await countingQueued(steerable.directory, inputs?.items ?? null, retryFailed);
   const { record } =
     inputs === null
       ? await storeRetry(steerable.ports, target.epoch, target.selector?.applied)
       : await storeInputs(steerable, target, inputs, retryFailed);
-  const confirmation = await confirm(parsed, steerable, record);
+  const confirmation = await confirm(steerable, record);
   const { isLive, trouble } = confirmation;
   const counts = recount(confirmation.counts ?? predicted);
   const refused = inputs?.refused ?? 0;
@@ -118,8 +119,8 @@ export const add = async (parsed: Parsed): Promise<number> => {
   const nodes = hasWork ? await askForNodes(steerable.directory, isLive) : null;
   const { lines = [], isPartial = false, fields = {} } = nodes ?? {};
   const isRunnerKnown = isLive || trouble !== '' || (nodes !== null && target.selector !== null);
-  return printOutcome(
-    parsed,
+  return answerOf(
+    'add',
     { record, confirmation, isPartial: isPartial || refused > 0, ...counts, refused, ...fields },
     [line, ...(isRunnerKnown ? [] : [whoRuns(target, counts)]), ...lines],
   );

@@ -11,17 +11,15 @@ import {
   refuseAmbiguous,
 } from '../../job/results/item-query.ts';
 import type { ItemResult } from '../../job/results/item-result.ts';
-import { placeAmong } from '../../job/locate.ts';
 import { listResults } from '../../job/results/results.ts';
-import { namedPlace, type Parsed } from '../flags/parse.ts';
 import { cancelInQueue } from './cancel-queued.ts';
 import { NOT_BEGUN, queuedJob } from './queued.ts';
 import {
   checkRelease,
   confirm,
   NO_MASTER,
-  openSteerable,
-  printOutcome,
+  answerOf,
+  type Answer,
   tooEarly,
   type Outcome,
   type Steerable,
@@ -67,7 +65,6 @@ const itemsOf = async (
 };
 
 const store = async (
-  parsed: Parsed,
   steerable: Steerable,
   queries: readonly string[],
 ): Promise<
@@ -82,11 +79,11 @@ const store = async (
   };
   const maySteer = job?.hasLedger() === true || (await queuedJob(directory)) !== null;
   const queued = maySteer ? await QueuedJob.open(directory) : null;
-  await checkRelease(parsed, steerable);
+  await checkRelease(steerable);
   if (queued !== null) {
     const results = await queued.results(options);
     const found = await itemsOf(results, queries);
-    const stored = await cancelInQueue(parsed, { steerable, queued }, { found, results });
+    const stored = await cancelInQueue({ steerable, queued }, { found, results });
     return { ...stored, found, isQueued: true };
   }
   if (job?.hasLedger() !== true) throw tooEarly(steerable);
@@ -97,19 +94,14 @@ const store = async (
     found.map(({ item }) => item),
     (await job.ledger()).states[0]?.applied,
   );
-  return { record, confirmation: await confirm(parsed, steerable, record), found, isQueued: false };
+  return { record, confirmation: await confirm(steerable, record), found, isQueued: false };
 };
 
-export const cancel = async (parsed: Parsed): Promise<number> => {
-  const { place, rest } = placeAmong(parsed.operands.slice(0, 1), namedPlace(parsed));
-  const queries = [...rest, ...parsed.operands.slice(1)];
-  if (queries.length === 0)
-    throw new FlockstepError(
-      'E_USAGE',
-      `cancel which items of ${place.output ?? place.dir}? \`flockstep stop\` ends the whole job`,
-    );
-  const steerable = await openSteerable(parsed, place);
-  const { record, confirmation, found, isQueued } = await store(parsed, steerable, queries);
+export const cancelItems = async (
+  steerable: Steerable,
+  queries: readonly string[],
+): Promise<Answer> => {
+  const { record, confirmation, found, isQueued } = await store(steerable, queries);
   const nobody = `${isQueued ? NOT_BEGUN : NO_MASTER}; this applies to the stored job`;
   const { isLive, outcomes, trouble } = confirmation;
   const rows = found.map(({ item, name }, at) => {
@@ -120,7 +112,7 @@ export const cancel = async (parsed: Parsed): Promise<number> => {
     const line = `${printable(name ?? item.slice(0, 12))} ${isStale ? OF_DEAD_HOLDER : TEXTS[told]}`;
     return { fields: { item, name, outcome }, line };
   });
-  return printOutcome(parsed, { record, confirmation, items: rows.map(({ fields }) => fields) }, [
+  return answerOf('cancel', { record, confirmation, items: rows.map(({ fields }) => fields) }, [
     ...(isLive || trouble !== '' ? [] : [nobody]),
     ...rows.map(({ line }) => line),
   ]);

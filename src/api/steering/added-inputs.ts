@@ -3,23 +3,17 @@
  * copied into the job.
  */
 import { refuseUsage } from '../../records/errors.ts';
-import { printable } from '../../words/words.ts';
 import type { FoundInput } from '../../ports/inputs.ts';
 import { silentLog, type Log } from '../../ports/log.ts';
 import { keepsOwnTime } from '../../fs/mount/mount.ts';
-import { workingDirectory } from '../../fs/process/raw-bytes.ts';
 import { RealCorpus } from '../../inputs/corpus.ts';
 import type { NewItem } from '../../ledger/rules/requests.ts';
 import type { Selector } from '../../ledger/selection/selector.ts';
 import { readSources, sourceCatalog } from '../../ledger/selection/source-catalog.ts';
 import type { LedgerPorts } from '../../ledger/types.ts';
 import { enteredJob, knownTo, newItemOf } from '../../work/input-import.ts';
-import { placeOfJob, type JobPlace } from '../../job/locate.ts';
-import { masterOptionsOf } from '../../api/defaults.ts';
-import { corpusOptions, type HostOptions } from '../../api/host.ts';
-import { namedPlace, type Parsed } from '../flags/parse.ts';
-import { printMessage } from '../output.ts';
-import { sourcesOfItems, fileOptionsOf } from '../run/settings.ts';
+import { masterOptionsOf } from '../defaults.ts';
+import { corpusOptions, type HostOptions } from '../host.ts';
 
 /** The job that the inputs are for. */
 export interface Target {
@@ -37,32 +31,6 @@ export interface AddedInputs {
   readonly items: readonly NewItem[];
   readonly refused: number;
 }
-
-const say = (text: string): void => void printMessage(`flockstep: ${printable(text)}\n`);
-
-const LOG: Log = { ...silentLog, info: (_, text) => say(text), warn: (_, text) => say(text) };
-
-/** `host` is null if the command line names no inputs, and only retries. */
-export const hostOf = (
-  parsed: Parsed,
-): { readonly place: JobPlace; readonly host: HostOptions | null } => {
-  const { inputs, values, command: words } = sourcesOfItems(parsed);
-  const hasInputs = inputs.length > 0 || values !== null;
-  if (!hasInputs && parsed.values['retry-failed'] !== true)
-    refuseUsage(
-      'add which inputs? Give --input, --each-line, --table, ::: and values, or --retry-failed',
-    );
-  if (words.length > 1)
-    refuseUsage(
-      `add takes one kind of inputs and no command, but ${JSON.stringify(words[1])} follows`,
-    );
-  const place = placeOfJob(words[0], namedPlace(parsed));
-  if (place.output === null)
-    refuseUsage('add needs the output directory of the job: give --output');
-  const files = fileOptionsOf(inputs, parsed.values, workingDirectory());
-  const host = { ...files, dir: place.dir, output: place.output, values, log: LOG };
-  return { place, host: hasInputs ? host : null };
-};
 
 const openCorpus = async (
   { ports, epoch, command, isLocal }: Target,
@@ -100,9 +68,14 @@ const checkColumns = (
 /** Added items queue behind those that the job has, whatever their place in this list. */
 const withoutPosition = ({ position: _, ...input }: FoundInput): FoundInput => input;
 
-export const findInputs = async (target: Target, host: HostOptions): Promise<AddedInputs> => {
+export const findInputs = async (
+  target: Target,
+  host: HostOptions,
+  say: (text: string) => void,
+): Promise<AddedInputs> => {
   const { ports, epoch, command, selector } = target;
-  const corpus = await openCorpus(target, host);
+  const log: Log = { ...silentLog, info: (_, text) => say(text), warn: (_, text) => say(text) };
+  const corpus = await openCorpus(target, { ...host, log });
   const tables = selector === null ? [] : (await readSources(ports, epoch)).tables;
   const known = selector === null ? {} : { known: knownTo(selector, selector.count) };
   const items: NewItem[] = [];

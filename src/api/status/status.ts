@@ -1,0 +1,33 @@
+/** Reads the status of a job once, with its allocations and fuzzers. */
+import { readAllocations } from '../../allocations/queue.ts';
+import { QueuedJob } from '../../allocations/queued-job.ts';
+import { lastSubmissionNumber } from '../../allocations/submission.ts';
+import type { RealDirectory } from '../../fs/directory.ts';
+import { openCoordinationForReading } from '../../fs/open.ts';
+import { FuzzerReader } from '../../job/fuzzers.ts';
+import type { JobPlace } from '../../job/locate.ts';
+import { findJob, requireJob, type JobReader } from '../../job/open.ts';
+import { readState } from '../../job/state.ts';
+import { statusOf } from '../../job/status-record.ts';
+import type { Status } from '../../records/generated/status.ts';
+import { statusBeforeJob, statusWithAllocations } from '../../text/allocations.ts';
+import { isPausedInQueue } from '../steering/queued.ts';
+import { statusWithQueued } from './queued-status.ts';
+
+/** Null if a job was submitted and has not begun. Throws E_DIRECTORY if there is no job at all. */
+export const openUnlessQueued = async (directory: RealDirectory): Promise<JobReader | null> => {
+  const job = await findJob(directory);
+  const isQueued = job?.hasLedger() !== true && lastSubmissionNumber(directory) > 0;
+  return isQueued ? null : requireJob(job, directory.root, 'status');
+};
+
+export const readStatus = async ({ dir, output }: JobPlace): Promise<Status> => {
+  const directory = openCoordinationForReading(dir);
+  const job = await openUnlessQueued(directory);
+  const isPaused = job === null && (await isPausedInQueue(directory));
+  const record = job === null ? statusBeforeJob(isPaused) : statusOf(await readState(job));
+  const queued = record.state === 'running' ? null : await QueuedJob.open(directory);
+  const counts = (await queued?.counts()) ?? null;
+  const withFuzzers = await new FuzzerReader(output).addTo(statusWithQueued(record, counts));
+  return statusWithAllocations(withFuzzers, await readAllocations(directory));
+};
