@@ -4,7 +4,7 @@ import { mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from
 import { join } from 'node:path';
 import { test } from 'node:test';
 import Papa from 'papaparse';
-import { ExportNames, folderName } from '../../src/cli/commands/export-names.ts';
+import { ExportNames, folderName } from '../../src/job/results/export-names.ts';
 import { columnsOf } from '../../src/cli/commands/results-columns.ts';
 import { csvText, jsonLines, linesText, tableText } from '../../src/cli/commands/results-text.ts';
 import { latestOfEach } from '../../src/cli/commands/results.ts';

@@ -25,7 +25,7 @@ import type { Result } from '../../records/result.ts';
 import { findJob } from '../../job/open.ts';
 import type { ItemResult } from '../../job/results/item-result.ts';
 import { extractLog, type LogEntry } from '../../job/log-reader.ts';
-import { ExportNames } from './export-names.ts';
+import { ExportNames } from '../../job/results/export-names.ts';
 import { printMessage, printWarning } from '../output.ts';
 import type { ResultRecords } from '../../job/results/records.ts';
 

@@ -6,8 +6,8 @@
  * be changed is marked with "~".
  */
 import { createHash } from 'node:crypto';
-import { MANIFEST } from '../../job/results/export-manifest.ts';
-import type { ItemResult } from '../../job/results/item-result.ts';
+import { MANIFEST } from './export-manifest.ts';
+import type { ItemResult } from './item-result.ts';
 
 /** The limit of most file systems, less room for the "~" suffix. */
 const COMPONENT_BYTES_MAX = 255 - 24;
