@@ -8,13 +8,8 @@ import type { OpenItem } from '../inputs/preview.ts';
 import type { ResultsPlace } from '../job/locate.ts';
 import { findJob, portsOf, type JobReader, type JobReaderOptions } from '../job/open.ts';
 import type { ItemResult } from '../job/results/item-result.ts';
-import {
-  inOrder,
-  jobOfResults,
-  listResults,
-  resultOf,
-  type ListOptions,
-} from '../job/results/results.ts';
+import { inOrder, jobOfResults, listResults, type ListOptions } from '../job/results/results.ts';
+import { resultOf } from '../job/results/rows.ts';
 import { lastSelection } from '../ledger/selection/selections.ts';
 import type { LedgerCounts } from '../records/items/item.ts';
 import type { Submission } from '../records/record-kinds.ts';

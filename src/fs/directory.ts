@@ -34,7 +34,7 @@ import { hasServerTime, keepsOwnTime, mountOf } from './mount/mount.ts';
 import { Medium, type SyncMode } from './mount/medium.ts';
 import { hostPathOf } from './paths.ts';
 import { createOnceAt } from './publish.ts';
-import { examineFile, readRegularFile, listNames } from './read.ts';
+import { examineFile, readFilePart, readRegularFile, listNames } from './read.ts';
 import { readTogether } from './registers/read-together.ts';
 import { createRegisterFile } from './registers/register.ts';
 import { createFrameFiles } from './registers/frame-files.ts';
@@ -88,6 +88,10 @@ export class RealDirectory implements SharedDirectory {
       readRegularFile(hostPath, maxBytes, known);
     if (bytes !== null) this.medium.noteRead(performance.now() - startedMs);
     return bytes;
+  }
+
+  readPart(path: SharedPath, offset: number, length: number): Uint8Array | null {
+    return readFilePart(hostPathOf(this.root, path), offset, length);
   }
 
   readTogether(

@@ -159,6 +159,37 @@ const readToEnd = (
   return content;
 };
 
+/** Opens the file for `read`. Null if it is absent or its handle went stale. */
+const withOpenFile = (
+  path: string,
+  read: (descriptor: number) => Uint8Array,
+): Uint8Array | null => {
+  let descriptor: number;
+  try {
+    descriptor = openForReading(path);
+  } catch (error) {
+    if (isAbsent(error)) return null;
+    throw openError('open', path, error);
+  }
+  try {
+    return read(descriptor);
+  } catch (error) {
+    if (isAbsent(error)) return null;
+    throw storeError('read', path, error);
+  } finally {
+    closeQuietly(descriptor);
+  }
+};
+
+/** Like `readRegularFile`, for at most `length` bytes from `offset`. */
+export const readFilePart = (path: string, offset: number, length: number): Uint8Array | null =>
+  withOpenFile(path, (descriptor) => {
+    const status = fstatSync(descriptor);
+    if (!status.isFile()) throw notRegular(path);
+    const bytes = Buffer.allocUnsafe(Math.max(0, Math.min(length, status.size - offset)));
+    return bytes.subarray(0, readSync(descriptor, bytes, 0, bytes.length, offset));
+  });
+
 /**
  * Returns the file's content, or null if it is absent or its handle went stale. Returns `known`
  * itself if the content is unchanged, so that polling an idle file allocates no buffer. Throws
@@ -169,23 +200,8 @@ export const readRegularFile = (
   path: string,
   maxBytes: number,
   known: Uint8Array | null = null,
-): Uint8Array | null => {
-  let descriptor: number;
-  try {
-    descriptor = openForReading(path);
-  } catch (error) {
-    if (isAbsent(error)) return null;
-    throw openError('open', path, error);
-  }
-  try {
-    return readToEnd(descriptor, path, maxBytes, known);
-  } catch (error) {
-    if (isAbsent(error)) return null;
-    throw storeError('read', path, error);
-  } finally {
-    closeQuietly(descriptor);
-  }
-};
+): Uint8Array | null =>
+  withOpenFile(path, (descriptor) => readToEnd(descriptor, path, maxBytes, known));
 
 /** These errnos mean that the name exists but cannot be read as a file by this user. */
 const REFUSED_ERRNOS: ReadonlySet<string> = new Set(['EACCES', 'EPERM', ...IRREGULAR_ERRNOS]);

@@ -9,7 +9,6 @@ import {
   lastLineOfTail,
   tailOf,
 } from '../records/output-cut.ts';
-import type { SharedDirectory } from '../ports/directory.ts';
 import { isFlockstepError } from '../records/errors.ts';
 import { openForReading } from '../fs/open.ts';
 import { outputLayout } from '../records/output-layout.ts';
@@ -84,13 +83,11 @@ const wholeLastLine = (root: string, { stdout }: Result): string | null => {
  * Takes the line from the record, or from the end of the separate file that holds a long output.
  */
 export class LastLines {
-  private readonly output: SharedDirectory;
   private readonly root: string;
   private readonly readsFiles: boolean;
   private readonly readsFields: boolean;
 
   constructor(root: string, readsFiles = true, readsFields = false) {
-    this.output = openForReading(root);
     this.root = root;
     this.readsFiles = readsFiles;
     this.readsFields = readsFields;
@@ -102,22 +99,8 @@ export class LastLines {
     return lastLineIn(join(this.root, outputLayout.file(file.sha256)), file.sha256 === sha256);
   }
 
-  /** `noted` is the ledger's line. It is used unless the record's output is truncated. */
-  at(path: string, noted?: string): string {
-    const result = this.readsFiles ? readResultFile(this.output, path) : null;
-    if (result === null) return noted ?? '';
-    const isTruncated = summaryStreamOf(result).truncated === true;
-    return noted === undefined || isTruncated ? this.of(result) : noted;
-  }
-
   fieldsOf(result: Result): readonly ResultField[] {
     return this.readsFields ? fieldsOf(wholeLastLine(this.root, result) ?? '') : [];
-  }
-
-  /** Empty while the record at `path` is still that of an attempt before `token`. */
-  fieldsAt(path: string, token: number): readonly ResultField[] {
-    const result = this.readsFields ? readResultFile(this.output, path) : null;
-    return result?.token === token ? this.fieldsOf(result) : [];
   }
 }
 

@@ -83,7 +83,7 @@ const readEndingsFile = (directory: Readable, path: string): Reading => {
 };
 
 /**
- * Reads a segment from its first transaction to the one that closes it, or up to `end` (exclusive).
+ * Reads a segment from the transaction `start` to the one that closes it, or up to `end` (exclusive).
  * It counts instead of trusting the listing, so that it detects a missing transaction.
  */
 function* readSegment(
@@ -103,22 +103,45 @@ function* readSegment(
   }
 }
 
+/** The first transaction of the segment whose endings the file holds; 0 for any other name. */
+const endingsStart = (name: string): number =>
+  Number(/^endings-([1-9][0-9]{0,15})\.json$/.exec(name)?.[1] ?? 0);
+
+/** No segment that starts before the returned number holds this transaction or a later one. */
+const startOfSegmentWith = (
+  directory: Readable,
+  folder: string,
+  names: readonly string[],
+  number: number,
+): number => {
+  const starts = names.map((name) => {
+    const start = segmentStart(name);
+    if (start === 0 || start > number) return endingsStart(name);
+    // An empty directory may be that of a writer that lost the race to open a segment.
+    return directory.listFresh(`${folder}/${name}`)?.includes(`${start}.json`) === true ? start : 0;
+  });
+  return Math.max(1, ...starts.filter((start) => start <= number));
+};
+
 /**
  * Reads the endings of a shard's transactions below `end`. The default is the part that the newest
- * snapshot covers, because a later transaction may still be in the middle of its write.
+ * snapshot covers, because a later transaction may still be in the middle of its write. Files that
+ * hold no transaction beyond `after` are skipped.
  */
 function* readShard(
   directory: Readable,
   { epoch, shard }: Shard,
   end?: number,
+  after = 0,
 ): Generator<Reading> {
   const folder = layout.shard(epoch, shard);
   const names = directory.listFresh(folder) ?? [];
   const limit = end ?? Math.max(0, ...names.map(snapshotNumber)) + 1;
   const damaged = new Map<string, Reading>();
+  const first = after === 0 ? 1 : startOfSegmentWith(directory, folder, names, after + 1);
   for (const name of names) {
-    const start = segmentStart(name.replace(RETIRED, ''));
-    if (start === 0) continue;
+    if (segmentStart(name.replace(RETIRED, '')) < first) continue;
+    const start = Math.max(after + 1, segmentStart(name.replace(RETIRED, '')));
     for (const reading of readSegment(directory, { path: `${folder}/${name}`, start, end: limit }))
       if ('endings' in reading) yield reading;
       // Damage in a retired segment is expected: the segment is being removed, and its endings are
@@ -127,7 +150,7 @@ function* readShard(
   }
   // List again, because a segment that was retired during the read has its endings file by now.
   for (const name of directory.listFresh(folder) ?? []) {
-    if (isEndingsName(name)) yield readEndingsFile(directory, `${folder}/${name}`);
+    if (endingsStart(name) >= first) yield readEndingsFile(directory, `${folder}/${name}`);
     const reading = damaged.get(name);
     if (reading !== undefined) yield reading;
   }
@@ -155,6 +178,25 @@ export function* endingsBefore(
     if ('endings' in reading)
       yield* reading.endings.filter(({ transaction = 0 }) => transaction < end);
     else log.warn({}, damageError(directory, reading.damage).message);
+}
+
+/**
+ * Yields the endings of the transactions beyond `after` and up to `until`, in any order and some
+ * perhaps twice. Throws E_RECORD for a damaged file.
+ */
+export function* endingsBetween(
+  directory: Readable,
+  shard: Shard,
+  { after, until }: { readonly after: number; readonly until: number },
+): Generator<Ending> {
+  for (const reading of readShard(directory, shard, until + 1, after)) {
+    if ('damage' in reading) throw damageError(directory, reading.damage);
+    for (const ending of reading.endings) {
+      // Older versions of the file lack the number.
+      const { transaction = until } = ending;
+      if (transaction > after && transaction <= until) yield ending;
+    }
+  }
 }
 
 /** The files of a shard that hold endings and cannot be read. */
@@ -239,5 +281,4 @@ export class LatestEndings {
   }
 }
 
-export const isEndingsName = (name: string): boolean =>
-  /^endings-[1-9][0-9]{0,15}\.json$/.test(name);
+export const isEndingsName = (name: string): boolean => endingsStart(name) > 0;

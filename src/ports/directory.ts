@@ -71,6 +71,8 @@ export interface SharedDirectory {
    * itself if the file still holds exactly those bytes.
    */
   readFresh(path: SharedPath, maxBytes: number, known?: Uint8Array | null): Uint8Array | null;
+  /** Like `readFresh`, for `length` bytes from `offset`. Returns fewer only at the end of the file. */
+  readPart?(path: SharedPath, offset: number, length: number): Uint8Array | null;
   /**
    * Reads files concurrently, each as `readFresh` does. Omits a file that is absent or unreadable;
    * call `readFresh` to get the reason.

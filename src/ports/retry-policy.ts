@@ -196,6 +196,7 @@ type Retryable<Port> = Readonly<Record<keyof Port, boolean>>;
 
 const DIRECTORY_METHODS: Retryable<SharedDirectory> = {
   readFresh: true,
+  readPart: true,
   readTogether: true,
   decodeLine: true,
   listFresh: true,

@@ -1,0 +1,131 @@
+/**
+ * Finds the lines of an item in the tables of `--results table`. It keeps their places and not their
+ * text, and an update reads only what was appended.
+ */
+import type { SharedDirectory } from '../../ports/directory.ts';
+import { isTableName, outputLayout, stageOwnerOf } from '../../records/output-layout.ts';
+import { linesOfTable, openResult, TABLE_BYTES_MAX, type Result } from '../../records/result.ts';
+
+export type TableFiles = Pick<SharedDirectory, 'listFresh' | 'readFresh' | 'readPart'>;
+
+const SCAN_BYTES = 4 * 1024 * 1024;
+/** Lines are mostly wanted in the order of their writing, so one read serves many. */
+const WINDOW_BYTES = 64 * 1024;
+const [ITEM_KEY, TOKEN_KEY] = [Buffer.from(',"item":"'), Buffer.from(',"token":')];
+const TOKEN_DIGITS_MAX = 16;
+const PAGE_LINES = 4096;
+
+/** The numbers that are kept of a line. `previous` is the line before it in its bucket, or -1. */
+const FIELD = { key: 0, token: 1, table: 2, offset: 3, bytes: 4, previous: 5 } as const;
+const FIELDS = Object.keys(FIELD).length;
+const BUCKETS = 2 ** 18;
+
+/** 52 bits of an item's key. With the bucket's 18 they tell the items of any job apart. */
+const shortKeyOf = (item: string): number => Number.parseInt(item.slice(-13), 16);
+const bucketOf = (item: string): number => Number.parseInt(item.slice(0, 5), 16) % BUCKETS;
+
+interface Table {
+  readonly path: string;
+  readonly number: number;
+  indexedBytes: number;
+  window: { readonly offset: number; readonly bytes: Buffer };
+}
+
+export interface TableLine {
+  /** Path of the table, relative to the output directory. */
+  readonly path: string;
+  readonly token: number;
+  /** Null if the line is damaged. */
+  readonly read: () => Result | null;
+}
+
+export class TableIndex {
+  readonly #files: TableFiles;
+  readonly #tables: Table[] = [];
+  readonly #pages: Float64Array[] = [];
+  /** The last line of each bucket, plus 1. */
+  readonly #buckets = new Uint32Array(BUCKETS);
+  #lines = 0;
+
+  constructor(files: TableFiles) {
+    this.#files = files;
+  }
+
+  update(): void {
+    const known = new Set(this.#tables.map(({ path }) => path));
+    for (const folder of [outputLayout.results, outputLayout.failures])
+      for (const name of this.#files.listFresh(folder) ?? []) {
+        const path = `${folder}/${name}`;
+        if (!isTableName(name) || known.has(path)) continue;
+        const window = { offset: 0, bytes: Buffer.alloc(0) };
+        this.#tables.push({ path, number: this.#tables.length, indexedBytes: 0, window });
+      }
+    for (const table of this.#tables) this.#scan(table);
+  }
+
+  /** The lines of an item as of the last update, the last one first. With `epoch`, only that job's. */
+  linesOf(item: string, epoch = ''): TableLine[] {
+    const lines: TableLine[] = [];
+    for (let line = (this.#buckets[bucketOf(item)] ?? 0) - 1; line >= 0;) {
+      const page = this.#pages[Math.floor(line / PAGE_LINES)] as Float64Array;
+      const start = (line % PAGE_LINES) * FIELDS;
+      const field = (name: keyof typeof FIELD): number => page[start + FIELD[name]] as number;
+      const table = this.#tables[field('table')] as Table;
+      if (field('key') === shortKeyOf(item) && table.path.includes(`/${stageOwnerOf(epoch)}`)) {
+        const read = (): Result | null => this.#read(table, field('offset'), field('bytes'));
+        lines.push({ path: table.path, token: field('token'), read });
+      }
+      line = field('previous');
+    }
+    return lines;
+  }
+
+  #scan(table: Table): void {
+    for (let wanted = WINDOW_BYTES; ;) {
+      const from = table.indexedBytes;
+      const part = this.#part(table.path, from, wanted);
+      for (const line of linesOfTable(part)) {
+        this.#add(table, line as Buffer);
+        table.indexedBytes += line.length;
+      }
+      if (part.length < wanted || wanted >= TABLE_BYTES_MAX) return;
+      wanted = table.indexedBytes === from ? 2 * wanted : SCAN_BYTES;
+    }
+  }
+
+  /** A quote inside a JSON string is escaped, so no text of a user can look like these keys. */
+  #add(table: Table, line: Buffer): void {
+    const textAfter = (key: Buffer, length: number): string => {
+      const at = line.indexOf(key);
+      return at < 0 ? '' : line.toString('latin1', at + key.length, at + key.length + length);
+    };
+    const item = textAfter(ITEM_KEY, 64);
+    const token = Number.parseInt(textAfter(TOKEN_KEY, TOKEN_DIGITS_MAX), 10);
+    const bucket = bucketOf(item);
+    if (Number.isNaN(bucket + token)) return;
+    if (this.#lines % PAGE_LINES === 0) this.#pages.push(new Float64Array(PAGE_LINES * FIELDS));
+    const previous = (this.#buckets[bucket] ?? 0) - 1;
+    const kept = [shortKeyOf(item), token, table.number, table.indexedBytes, line.length, previous];
+    this.#pages.at(-1)?.set(kept, (this.#lines % PAGE_LINES) * FIELDS);
+    this.#buckets[bucket] = ++this.#lines;
+  }
+
+  #read(table: Table, offset: number, length: number): Result | null {
+    let { window } = table;
+    if (offset < window.offset || offset + length > window.offset + window.bytes.length)
+      window = { offset, bytes: this.#part(table.path, offset, Math.max(length, WINDOW_BYTES)) };
+    if (length <= WINDOW_BYTES) table.window = window;
+    const start = offset - window.offset;
+    const opened = openResult(window.bytes.subarray(start, start + length));
+    return opened.ok ? opened.value : null;
+  }
+
+  #part(path: string, offset: number, length: number): Buffer {
+    const files = this.#files;
+    const bytes =
+      (files.readPart === undefined
+        ? files.readFresh(path, TABLE_BYTES_MAX)?.subarray(offset, offset + length)
+        : files.readPart(path, offset, length)) ?? new Uint8Array();
+    return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
+  }
+}

@@ -1,0 +1,217 @@
+/**
+ * Tells what has become of the items of one shard since a position in its log.
+ *
+ * It compares each item's state at the position with its state now, so an item that has ended twice
+ * meanwhile is reported once. Normally only the items that the new transactions name are compared.
+ * All started items are compared if a new selection has begun, or if a snapshot has replaced
+ * transactions that were not read.
+ */
+import type { ItemState, Operation } from '../../records/items/item.ts';
+import type { Transaction } from '../../records/record-kinds.ts';
+import { endingsBetween, endingsOf, type Ending } from '../endings.ts';
+import type { ShardState } from '../rules/ledger.ts';
+import { hasResult, isSelected } from '../rules/selection.ts';
+import type { ReaderContext } from '../types.ts';
+import { ShardReader } from './reader.ts';
+
+export interface EndedItem {
+  readonly kind: 'ended';
+  readonly epoch: string;
+  readonly item: string;
+  readonly token: number;
+  /** An item is done from its commit on. A cancelled item has failed. */
+  readonly status: 'done' | 'failed';
+  /** Whether the item is in the present selection. */
+  readonly isCurrent: boolean;
+  readonly state: ItemState;
+  /** Undefined if no command has ended, as for a cancelled item, or if the ledger has not kept it. */
+  readonly ending: Ending | undefined;
+}
+
+export type ItemChange =
+  | EndedItem
+  /** The item runs again, so its ending no longer counts. */
+  | { readonly kind: 'open'; readonly item: string }
+  /** The item's input has changed, so it will not end. */
+  | { readonly kind: 'withdrawn'; readonly item: string }
+  /** An ended item has left the selection, or has entered it again. */
+  | { readonly kind: 'selection'; readonly item: string; readonly isCurrent: boolean };
+
+export interface ShardPosition {
+  /** The last transaction whose changes were reported. */
+  readonly number: number;
+  readonly selection: number;
+  /** Whether every ended item was in that selection. */
+  readonly isAllCurrent: boolean;
+}
+
+const START: ShardPosition = { number: 0, selection: 0, isAllCurrent: true };
+
+/** These operations neither end an item nor change one that has ended. */
+const UNREPORTED: ReadonlySet<Operation['kind']> = new Set([
+  'add',
+  'claim',
+  'release',
+  'revoke',
+  'finish',
+] as const);
+
+export const hasEnded = (state: ItemState | undefined): boolean =>
+  state !== undefined && (hasResult(state) || state.phase === 'failed');
+
+export class ShardFollower {
+  readonly #context: ReaderContext;
+  readonly #reader: ShardReader;
+  #isRecovered = false;
+  #position: ShardPosition;
+  /** The state at the position of each item that a later transaction names. */
+  readonly #priors = new Map<string, ItemState | undefined>();
+  /** The last ending of each item in the transactions that were read since the position. */
+  readonly #endings = new Map<string, Ending>();
+  /** Set by a snapshot beyond the position. `before` is null if the position was never read. */
+  #skipped: { readonly until: number; readonly before: ShardState | null } | null = null;
+
+  constructor(context: ReaderContext, shard: number, position = START) {
+    this.#context = context;
+    this.#position = position;
+    const listeners: Partial<ReaderContext> = {
+      beforeApply: (transaction, state) => {
+        context.beforeApply?.(transaction, state);
+        if (transaction.number > this.#position.number) this.#noteTransaction(transaction, state);
+      },
+      onSnapshotLoaded: (before, after) => {
+        if (after.number > this.#position.number) this.#noteSnapshot(before, after);
+      },
+    };
+    this.#reader = new ShardReader({ ...context, ...listeners }, shard);
+  }
+
+  get state(): ShardState {
+    return this.#reader.state;
+  }
+
+  get position(): ShardPosition {
+    return this.#position;
+  }
+
+  /** Reads the log as far as fresh listings show it. `origin` is the creator of the job. */
+  async read(origin: string): Promise<void> {
+    await (this.#isRecovered ? this.#reader.readListed() : this.#reader.recover(origin));
+    this.#isRecovered = true;
+  }
+
+  /** Yields at most one change for each item, and then moves the position to what was read. */
+  *changes(): Generator<ItemChange, void> {
+    if (this.state.number <= this.#position.number) return;
+    const reported = new Set<string>();
+    for (const ending of this.#newEndings()) {
+      const state = this.#endedBy(ending);
+      if (state === undefined || reported.has(ending.item)) continue;
+      reported.add(ending.item);
+      yield this.#ended(ending.item, state, ending);
+    }
+    yield* this.#skipped?.before === null ? this.#restated(reported) : this.#compared(reported);
+    this.skip();
+  }
+
+  /** Moves the position to what was read, without reporting the changes. */
+  skip(): void {
+    const { number, selection, earlier, setAside } = this.state;
+    if (number <= this.#position.number) return;
+    this.#position = { number, selection, isAllCurrent: earlier + setAside.size === 0 };
+    this.#priors.clear();
+    this.#endings.clear();
+    this.#skipped = null;
+  }
+
+  #noteTransaction(transaction: Transaction, { items }: ShardState): void {
+    for (const ending of endingsOf(transaction)) this.#endings.set(ending.item, ending);
+    if (this.#skipped !== null) return;
+    for (const operation of transaction.operations) {
+      if (!('item' in operation) || UNREPORTED.has(operation.kind)) continue;
+      if (this.#priors.has(operation.item)) continue;
+      const prior = items.get(operation.item);
+      if (operation.kind !== 'select' || hasEnded(prior)) this.#priors.set(operation.item, prior);
+    }
+  }
+
+  #noteSnapshot(replaced: ShardState, { number: until }: ShardState): void {
+    const before = replaced.number >= this.#position.number ? replaced : null;
+    this.#skipped = { before, ...this.#skipped, until };
+  }
+
+  *#newEndings(): Generator<Ending> {
+    if (this.#skipped !== null) yield* this.#stored(this.#position.number, this.#skipped.until);
+    yield* this.#endings.values();
+  }
+
+  #stored(after: number, until: number): Generator<Ending> {
+    return endingsBetween(this.#context.ports.directory, this.state, { after, until });
+  }
+
+  /** The state of the item, if this is the ending that counts. */
+  #endedBy({ item, token }: Ending): ItemState | undefined {
+    const state = this.state.items.get(item);
+    return state?.grants === token && hasEnded(state) ? state : undefined;
+  }
+
+  #ended(item: string, state: ItemState, ending?: Ending): EndedItem {
+    const { epoch, selection } = this.state;
+    const status = state.phase === 'failed' ? 'failed' : 'done';
+    const isCurrent = isSelected(state, selection);
+    return { kind: 'ended', epoch, item, token: state.grants, status, isCurrent, state, ending };
+  }
+
+  *#started(): Generator<readonly [string, ItemState]> {
+    for (const entry of this.state.items) if (entry[1].grants > 0) yield entry;
+  }
+
+  *#compared(reported: ReadonlySet<string>): Generator<ItemChange> {
+    const { items, selection } = this.state;
+    const earlier = (this.#skipped?.before ?? this.state).items;
+    const candidates =
+      this.#skipped !== null || selection !== this.#position.selection
+        ? this.#started()
+        : [...this.#priors.keys()].map((item) => [item, items.get(item)] as const);
+    for (const [item, state] of candidates) {
+      if (state === undefined || reported.has(item)) continue;
+      const prior = this.#priors.has(item) ? this.#priors.get(item) : earlier.get(item);
+      const change = this.#changeOf(item, prior, state);
+      if (change !== null) yield change;
+    }
+  }
+
+  #changeOf(item: string, prior: ItemState | undefined, state: ItemState): ItemChange | null {
+    const wasWithdrawn = prior?.phase === 'withdrawn';
+    if (state.phase === 'withdrawn') return wasWithdrawn ? null : { kind: 'withdrawn', item };
+    if (!hasEnded(state)) return hasEnded(prior) || wasWithdrawn ? { kind: 'open', item } : null;
+    if (prior?.grants !== state.grants || !hasEnded(prior)) return this.#ended(item, state);
+    const isCurrent = isSelected(state, this.state.selection);
+    const wasCurrent = isSelected(prior, this.#position.selection);
+    return isCurrent === wasCurrent ? null : { kind: 'selection', item, isCurrent };
+  }
+
+  /** Without the states at the position, reports all that may have changed and has no new ending. */
+  *#restated(reported: ReadonlySet<string>): Generator<ItemChange> {
+    const failed = new Map<string, ItemState>();
+    for (const [item, state] of this.#started()) {
+      if (reported.has(item)) continue;
+      const isCurrent = isSelected(state, this.state.selection);
+      if (state.phase === 'withdrawn') yield { kind: 'withdrawn', item };
+      else if (!hasEnded(state)) yield { kind: 'open', item };
+      else if (state.cancelled === true) yield this.#ended(item, state);
+      else {
+        if (state.phase === 'failed') failed.set(item, state);
+        if (!isCurrent || !this.#position.isAllCurrent)
+          yield { kind: 'selection', item, isCurrent };
+      }
+    }
+    if (failed.size === 0) return;
+    // An item can fail without an ending, so only an older ending shows that a failure is not new.
+    for (const ending of this.#stored(0, this.#position.number)) {
+      if (failed.get(ending.item)?.grants === ending.token) failed.delete(ending.item);
+      if (failed.size === 0) return;
+    }
+    for (const [item, state] of failed) yield this.#ended(item, state);
+  }
+}
