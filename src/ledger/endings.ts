@@ -11,14 +11,20 @@ import { FlockstepError, isFlockstepError } from '../records/errors.ts';
 import type { SharedDirectory } from '../ports/directory.ts';
 import type { Log } from '../ports/log.ts';
 import type { Finding } from './rules/invariants.ts';
-import { openRecord, sealRecord, type Opened, type RecordKind } from '../records/envelope.ts';
+import { openRecord, sealRecord } from '../records/envelope.ts';
 import { layout } from '../records/layout.ts';
 import { SNAPSHOT_BYTES_MAX, TRANSACTION_BYTES_MAX } from '../records/limits.ts';
 import { ENDINGS, TRANSACTION, type Endings, type Transaction } from '../records/record-kinds.ts';
 import { attemptIn, parseInlineResult, lastLineOfResult } from '../records/result.ts';
-import { segmentStart, snapshotNumber, TRANSACTION_NAME } from '../records/segment.ts';
+import {
+  highestNumber,
+  segmentStart,
+  snapshotNumber,
+  TRANSACTION_NAME,
+} from '../records/segment.ts';
 import { withRemedy } from '../ports/record-reader.ts';
 import { isFaultInjected } from '../records/fault-points.ts';
+import { partsOfEndings } from './endings-file.ts';
 
 export type Ending = Endings['endings'][number];
 type Readable = Pick<SharedDirectory, 'readFresh' | 'listFresh' | 'hostPath'>;
@@ -63,40 +69,85 @@ export const endingsOf = ({
     }
   });
 
-const openFile = <T extends { digest: string }>(
-  directory: Readable,
-  path: string,
-  { kind, bytesMax }: { readonly kind: RecordKind<T>; readonly bytesMax: number },
-): Opened<T> => {
+/** Which endings a reader wants. */
+export interface EndingsQuery {
+  /** Those of the transactions beyond `after`, and up to `until`. */
+  readonly after: number;
+  readonly until: number;
+  /** If given, only failures, and the endings in which a value has one of these texts. */
+  readonly mentioning?: readonly string[] | undefined;
+  /** Transactions that the reader has read already. */
+  readonly isKnown?: (number: number) => boolean;
+  /** Also validates the transactions whose bytes show no wanted ending. */
+  readonly checksAll?: boolean;
+}
+
+const escaped = (text: string): string => JSON.stringify(text).slice(1, -1);
+
+/** Tests the JSON of an ending against `EndingsQuery.mentioning`. */
+export const mentionsAny = (mentioning: readonly string[]): ((json: string) => boolean) => {
+  const texts = ['"reason":', ...mentioning.map(escaped)];
+  return (json) => texts.some((text) => json.includes(text));
+};
+
+/** A roll is the last operation, and only the counts and the digest follow it. */
+const ROLL_BYTES_MAX = 1024;
+
+/** Whether the bytes of a transaction show that it has no wanted ending, and closes no segment. */
+const isIrrelevant = (bytes: Buffer, { mentioning }: EndingsQuery): boolean => {
+  const end = bytes.toString('latin1', Math.max(0, bytes.length - ROLL_BYTES_MAX));
+  if (end.includes('"roll"') || !/"digest":"[0-9a-f]{64}"\}\n$/.test(end)) return false;
+  if (!bytes.includes('exitStatus')) return true;
+  // A transaction holds a sealed result as a string, so its texts are escaped twice.
+  const texts = mentioning?.map(escaped).flatMap((text) => [text, escaped(text)]);
+  return texts !== undefined && !['"fail"', ...texts].some((text) => bytes.includes(text));
+};
+
+/** The bytes of a file, or why there are none. */
+const readBytes = (directory: Readable, path: string, bytesMax: number): Buffer | string => {
   try {
     const bytes = directory.readFresh(path, bytesMax);
-    return bytes === null ? { ok: false, reason: 'is missing' } : openRecord(bytes, kind);
+    return bytes === null
+      ? 'is missing'
+      : Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
   } catch (error) {
     if (!isFlockstepError(error) || error.code !== 'E_RECORD') throw error;
-    return { ok: false, reason: 'is too large, or not a regular file' };
+    return 'is too large, or not a regular file';
   }
 };
 
-const readEndingsFile = (directory: Readable, path: string): Reading => {
-  const opened = openFile(directory, path, { kind: ENDINGS, bytesMax: SNAPSHOT_BYTES_MAX });
-  return opened.ok ? { endings: opened.value.endings } : { damage: { path, text: opened.reason } };
-};
+function* readEndingsFile(
+  directory: Readable,
+  path: string,
+  { mentioning }: EndingsQuery,
+): Generator<Reading> {
+  const bytes = readBytes(directory, path, SNAPSHOT_BYTES_MAX);
+  if (typeof bytes === 'string') return yield { damage: { path, text: bytes } };
+  for (const part of partsOfEndings(bytes, mentioning && mentionsAny(mentioning)))
+    yield 'reason' in part ? { damage: { path, text: part.reason } } : part;
+}
 
 /**
- * Reads a segment from the transaction `start` to the one that closes it, or up to `end` (exclusive).
- * It counts instead of trusting the listing, so that it detects a missing transaction.
+ * Reads the wanted transactions of a segment, up to the one that closes it. It counts instead of
+ * trusting the listing, so that it detects a missing transaction.
  */
 function* readSegment(
   directory: Readable,
-  { path: folder, start, end }: { path: string; start: number; end: number },
+  { path: folder, start }: { readonly path: string; readonly start: number },
+  query: EndingsQuery,
 ): Generator<Reading> {
+  const first = Math.max(start, query.after + 1);
+  if (first > query.until) return;
+  const listed = highestNumber(directory.listFresh(folder) ?? [], TRANSACTION_NAME);
   // A writer that lost the race to open a segment leaves an empty directory.
-  if (start >= end || !directory.listFresh(folder)?.some((name) => TRANSACTION_NAME.test(name)))
-    return;
-  const kind = { kind: TRANSACTION, bytesMax: TRANSACTION_BYTES_MAX };
-  for (let number = start; number < end; number++) {
+  if (listed === 0) return;
+  for (let number = Math.min(first, listed); number <= query.until; number++) {
+    if (number < listed && query.isKnown?.(number) === true) continue;
     const path = `${folder}/${number}.json`;
-    const opened = openFile(directory, path, kind);
+    const bytes = readBytes(directory, path, TRANSACTION_BYTES_MAX);
+    if (typeof bytes === 'string') return yield { damage: { path, text: bytes } };
+    if (query.checksAll !== true && isIrrelevant(bytes, query)) continue;
+    const opened = openRecord(bytes, TRANSACTION);
     if (!opened.ok) return yield { damage: { path, text: opened.reason } };
     yield { endings: endingsOf(opened.value) };
     if (opened.value.operations.at(-1)?.kind === 'roll') return;
@@ -107,54 +158,42 @@ function* readSegment(
 const endingsStart = (name: string): number =>
   Number(/^endings-([1-9][0-9]{0,15})\.json$/.exec(name)?.[1] ?? 0);
 
-/** No segment that starts before the returned number holds this transaction or a later one. */
-const startOfSegmentWith = (
-  directory: Readable,
-  folder: string,
-  names: readonly string[],
-  number: number,
-): number => {
-  const starts = names.map((name) => {
-    const start = segmentStart(name);
-    if (start === 0 || start > number) return endingsStart(name);
-    // An empty directory may be that of a writer that lost the race to open a segment.
-    return directory.listFresh(`${folder}/${name}`)?.includes(`${start}.json`) === true ? start : 0;
-  });
-  return Math.max(1, ...starts.filter((start) => start <= number));
-};
-
-/**
- * Reads the endings of a shard's transactions below `end`. The default is the part that the newest
- * snapshot covers, because a later transaction may still be in the middle of its write. Files that
- * hold no transaction beyond `after` are skipped.
- */
-function* readShard(
-  directory: Readable,
-  { epoch, shard }: Shard,
-  end?: number,
-  after = 0,
-): Generator<Reading> {
-  const folder = layout.shard(epoch, shard);
-  const names = directory.listFresh(folder) ?? [];
-  const limit = end ?? Math.max(0, ...names.map(snapshotNumber)) + 1;
+/** Reads the segments of a shard, and then the files of endings, each kind with the newest first. */
+function* readShard(directory: Readable, shard: Shard, query: EndingsQuery): Generator<Reading> {
+  const folder = layout.shard(shard.epoch, shard.shard);
+  const newestFirst = (startOf: (name: string) => number): { name: string; start: number }[] =>
+    (directory.listFresh(folder) ?? [])
+      .map((name) => ({ name, start: startOf(name) }))
+      .filter(({ start }) => start > 0 && start <= query.until)
+      .toSorted((a, b) => b.start - a.start);
   const damaged = new Map<string, Reading>();
-  const first = after === 0 ? 1 : startOfSegmentWith(directory, folder, names, after + 1);
-  for (const name of names) {
-    if (segmentStart(name.replace(RETIRED, '')) < first) continue;
-    const start = Math.max(after + 1, segmentStart(name.replace(RETIRED, '')));
-    for (const reading of readSegment(directory, { path: `${folder}/${name}`, start, end: limit }))
+  /** The first transaction of the segment that holds the first wanted one, once that is known. */
+  let oldest = 0;
+  for (const { name, start } of newestFirst((each) => segmentStart(each.replace(RETIRED, '')))) {
+    if (start < oldest) break;
+    for (const reading of readSegment(directory, { path: `${folder}/${name}`, start }, query)) {
+      if (start <= query.after + 1) oldest = start;
       if ('endings' in reading) yield reading;
       // Damage in a retired segment is expected: the segment is being removed, and its endings are
       // saved.
       else if (!RETIRED.test(name)) damaged.set(name, reading);
+    }
   }
   // List again, because a segment that was retired during the read has its endings file by now.
-  for (const name of directory.listFresh(folder) ?? []) {
-    if (endingsStart(name) >= first) yield readEndingsFile(directory, `${folder}/${name}`);
+  for (const { name, start } of newestFirst((each) => segmentStart(each) || endingsStart(each))) {
     const reading = damaged.get(name);
     if (reading !== undefined) yield reading;
+    if (start < oldest || !isEndingsName(name)) continue;
+    yield* readEndingsFile(directory, `${folder}/${name}`, query);
+    if (start <= query.after + 1) oldest = start;
   }
 }
+
+const everythingUntil = (until: number): EndingsQuery => ({ after: 0, until, checksAll: true });
+
+/** The last transaction in the newest snapshot. A later one may still be in the middle of its write. */
+const lastCovered = (directory: Readable, { epoch, shard }: Shard): number =>
+  Math.max(0, ...(directory.listFresh(layout.shard(epoch, shard)) ?? []).map(snapshotNumber));
 
 const damageError = (directory: Readable, { path, text }: Finding): FlockstepError => {
   const lost = isEndingsName(path.slice(path.lastIndexOf('/') + 1)) ? 'it' : 'its directory';
@@ -174,27 +213,30 @@ export function* endingsBefore(
   shard: Shard,
   end: number,
 ): Generator<Ending> {
-  for (const reading of readShard(directory, shard, end))
+  for (const reading of readShard(directory, shard, everythingUntil(end - 1)))
     if ('endings' in reading)
       yield* reading.endings.filter(({ transaction = 0 }) => transaction < end);
     else log.warn({}, damageError(directory, reading.damage).message);
 }
 
 /**
- * Yields the endings of the transactions beyond `after` and up to `until`, in any order and some
- * perhaps twice. Throws E_RECORD for a damaged file.
+ * Yields the wanted endings, newer segments first and some perhaps twice. Throws E_RECORD for a
+ * damaged file.
  */
 export function* endingsBetween(
   directory: Readable,
   shard: Shard,
-  { after, until }: { readonly after: number; readonly until: number },
+  query: EndingsQuery,
 ): Generator<Ending> {
-  for (const reading of readShard(directory, shard, until + 1, after)) {
+  const { after, until, mentioning } = query;
+  const isWanted = mentioning && mentionsAny(mentioning);
+  for (const reading of readShard(directory, shard, query)) {
     if ('damage' in reading) throw damageError(directory, reading.damage);
     for (const ending of reading.endings) {
       // Older versions of the file lack the number.
       const { transaction = until } = ending;
-      if (transaction > after && transaction <= until) yield ending;
+      if (transaction <= after || transaction > until) continue;
+      if (isWanted?.(JSON.stringify(ending)) !== false) yield ending;
     }
   }
 }
@@ -202,7 +244,7 @@ export function* endingsBetween(
 /** The files of a shard that hold endings and cannot be read. */
 export const damagedEndings = (directory: Readable, shard: Shard): Finding[] => {
   const findings: Finding[] = [];
-  for (const reading of readShard(directory, shard))
+  for (const reading of readShard(directory, shard, everythingUntil(lastCovered(directory, shard))))
     if ('damage' in reading) findings.push(reading.damage);
   return findings;
 };
@@ -220,7 +262,11 @@ export const saveEndings = async (
   const folder = layout.segment(epoch, shard, segment);
   const endings: Ending[] = [];
   let transactions = 0;
-  for (const reading of readSegment(directory, { path: folder, start, end: Infinity })) {
+  for (const reading of readSegment(
+    directory,
+    { path: folder, start },
+    everythingUntil(Infinity),
+  )) {
     if ('damage' in reading) {
       const isRetired = !directory.listFresh(layout.shard(epoch, shard))?.includes(segment);
       // Another master has saved the endings and retired the segment meanwhile.
@@ -254,7 +300,7 @@ export class LatestEndings {
   /** For each shard, the number of the first transaction that was passed to `apply`. */
   private readonly firstApplied = new Map<number, number>();
 
-  note(endings: readonly Ending[]): void {
+  note(endings: Iterable<Ending>): void {
     for (const ending of endings)
       if ((this.latest.get(ending.item)?.token ?? 0) <= ending.token)
         this.latest.set(ending.item, ending);
@@ -272,11 +318,10 @@ export class LatestEndings {
     directory: Readable,
     { epoch, shards }: { readonly epoch: string; readonly shards: number },
   ): Map<string, Ending> {
-    for (let shard = 0; shard < shards; shard++)
-      for (const reading of readShard(directory, { epoch, shard }, this.firstApplied.get(shard))) {
-        if ('damage' in reading) throw damageError(directory, reading.damage);
-        this.note(reading.endings);
-      }
+    for (let shard = 0; shard < shards; shard++) {
+      const end = this.firstApplied.get(shard) ?? lastCovered(directory, { epoch, shard }) + 1;
+      this.note(endingsBetween(directory, { epoch, shard }, everythingUntil(end - 1)));
+    }
     return this.latest;
   }
 }

@@ -12,7 +12,7 @@
  * Any record may list capabilities in `requires`, and may then have keys and values that its schema
  * lacks. This release has no capability, so it refuses such a record like an unknown version.
  */
-import { hash } from 'node:crypto';
+import { createHash, hash } from 'node:crypto';
 import { readableVersions } from './legacy/versions.ts';
 import { parseJson } from '../words/json.ts';
 
@@ -42,6 +42,13 @@ export const sealedDigest = (record: Uint8Array): string =>
     record.length - 67,
     record.length - 3,
   );
+
+/** Checks the digest of a record file without parsing it. */
+export const hasValidDigest = (record: Uint8Array): boolean => {
+  const body = record.subarray(0, -(',"digest":"'.length + 67));
+  const digest = createHash('sha256').update(DOMAIN).update(body).update('}').digest('hex');
+  return Buffer.from(`,"digest":"${digest}"}\n`).equals(record.subarray(body.length));
+};
 
 /**
  * The reason given for an empty file. It is distinct because some clients show a file's name before
