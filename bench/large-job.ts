@@ -1,0 +1,128 @@
+/**
+ * Makes a large job without starting its commands. A real run creates the job with its first item.
+ * The product's ledger then adds, claims and commits the others with made-up results, which are
+ * stored as by `--results table`. The job has no logs of these items, and no final frame of a root.
+ *
+ *   node dist/bench/large-job.js DIRECTORY ITEMS [DONE]
+ */
+import { execFileSync } from 'node:child_process';
+import { appendFileSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { readResults } from '../src/api/results.ts';
+import { placed } from '../src/inputs/files/order.ts';
+import { openJob } from '../src/job/open.ts';
+import { Ledger } from '../src/ledger/ledger.ts';
+import { readJob } from '../src/ledger/selection/job-record.ts';
+import { contentDigest } from '../src/records/content.ts';
+import type { Lease } from '../src/records/items/item.ts';
+import { digestOfValues, valuesOf } from '../src/records/items/values.ts';
+import { layout } from '../src/records/layout.ts';
+import { outputLayout, tableName } from '../src/records/output-layout.ts';
+import { buildResult } from '../src/records/result.ts';
+import { newItemOf } from '../src/work/input-import.ts';
+import { environment, FLOCKSTEP } from './product.ts';
+
+/** The arguments that run the job again, in its directory. Its output directory is `out`. */
+export const LARGE_JOB_LINE: readonly string[] = [
+  ...['run', '--each-line', 'list', '--output', 'out', '--results', 'table'],
+  ...['--', 'echo', 'result of', '{}'],
+];
+
+const ADDED_AT_ONCE = 4096;
+/** About what one master commits in half a second of quick items. */
+const ENDED_AT_ONCE = 256;
+const LINES_PER_TABLE = 1024 * ENDED_AT_ONCE;
+
+const streamOf = (bytes: Buffer) => ({ bytes: bytes.length, sha256: contentDigest(bytes) });
+const NO_OUTPUT = streamOf(Buffer.alloc(0));
+
+const recordOf = (epoch: string, lease: Lease): Buffer => {
+  const output = Buffer.from(`result of ${lease.name}\n`);
+  const durationMs = Number.parseInt(lease.item.slice(-3), 16);
+  const stdout = { ...streamOf(output), truncated: false };
+  const end = {
+    exitStatus: 0,
+    signal: null,
+    timedOut: false,
+    durationMs,
+    stdout,
+    stderr: NO_OUTPUT,
+  };
+  const result = { ...end, stdoutBase64: output.toString('base64'), stderrBase64: '' };
+  const where = { host: `node${durationMs % 16}`, worker: durationMs % 7, startedAt: Date.now() };
+  const attempt = { ...end, ...where, attempts: 1, usage: { cpuMs: durationMs } };
+  return Buffer.from(buildResult({ epoch, lease, result, attempt, files: [] }));
+};
+
+const addItems = async (ledger: Ledger, column: string, items: number): Promise<void> => {
+  for (let from = 2; from <= items; from += ADDED_AT_ONCE) {
+    const length = Math.min(ADDED_AT_ONCE, items + 1 - from);
+    const batch = Array.from({ length }, (_, index) => {
+      const number = from + index;
+      const name = `${number}`;
+      const values = [{ name: column, value: name }];
+      const place = placed({ number, position: number }, values);
+      return newItemOf({ name, id: digestOfValues(values), bytes: name.length, ...place });
+    });
+    await ledger.add(batch);
+    ledger.compact(true);
+  }
+};
+
+const endItems = async (
+  ledger: Ledger,
+  { epoch, output }: { readonly epoch: string; readonly output: string },
+  count: number,
+): Promise<void> => {
+  for (let ended = 0; ended < count;) {
+    const leases = await ledger.claim(Math.min(ENDED_AT_ONCE, count - ended));
+    const commit = async (lease: Lease): Promise<Buffer> => {
+      const record = recordOf(epoch, lease);
+      const sealed = record.toString().trimEnd();
+      await ledger.beginCommit(lease, contentDigest(record), { sealed });
+      return record;
+    };
+    const records = await Promise.all(leases.map(commit));
+    const table = tableName(epoch, `${Math.floor(ended / LINES_PER_TABLE)}`.padStart(16, '0'));
+    appendFileSync(join(output, outputLayout.results, table), Buffer.concat(records));
+    await Promise.all(leases.map((lease) => ledger.finishCommit(lease)));
+    ledger.compact();
+    ended += leases.length;
+  }
+};
+
+/** Resolves to the job's output directory. At least one item is done. */
+export const makeLargeJob = async (
+  directory: string,
+  { items, done = items }: { readonly items: number; readonly done?: number },
+): Promise<string> => {
+  const [list, output] = [join(directory, 'list'), resolve(directory, 'out')];
+  mkdirSync(directory, { recursive: true });
+  writeFileSync(list, '1\n');
+  const [program = '', ...words] = [...FLOCKSTEP, ...LARGE_JOB_LINE];
+  execFileSync(program, words, { cwd: directory, env: environment(), stdio: 'pipe' });
+  writeFileSync(list, Array.from({ length: items }, (_, index) => `${index + 1}\n`).join(''));
+  let column = '';
+  for await (const { parameters } of readResults({ output }))
+    column = valuesOf(parameters)[0]?.name ?? '';
+  const { ports, view: first } = await openJob(join(output, '.flockstep'), 'benchmark');
+  const { epoch, view } = first;
+  const { shards, incarnation } = await readJob(ports, epoch);
+  const member = { view, incarnation, members: [incarnation], selection: view, round: 1 };
+  const ledger = new Ledger({ epoch, shards, ...member, isNamed: true, maxAttempts: 1 }, ports);
+  await ledger.recover();
+  await addItems(ledger, column, items);
+  await endItems(ledger, { epoch, output }, done - 1);
+  await ledger.stop();
+  // These would give readers the counts of the real run.
+  const registers = ports.directory.hostPath(layout.registers);
+  for (const name of readdirSync(registers)) rmSync(join(registers, name), { recursive: true });
+  rmSync(ports.directory.hostPath(layout.overview(epoch, view)), { force: true });
+  return output;
+};
+
+if (process.argv[1] === fileURLToPath(import.meta.url)) {
+  const [directory = '.', items, done = items] = process.argv.slice(2);
+  await makeLargeJob(directory, { items: Number(items), done: Number(done) });
+}
