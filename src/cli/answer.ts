@@ -8,6 +8,7 @@ import { add, cancel, pauseOrResume, stop } from './steering/commands.ts';
 import { agent } from './commands/agent.ts';
 import { completion } from './commands/completion.ts';
 import { doctor } from './commands/doctor.ts';
+import { executor, isExecutor } from './executor/executor.ts';
 import { explain } from './commands/explain.ts';
 import { findings } from './commands/findings.ts';
 import { gc } from './commands/gc.ts';
@@ -100,6 +101,7 @@ const codeOf = async (words: readonly string[]): Promise<number> => {
       process.stderr.write(overview());
       return 2;
     }
+    if (isExecutor(words)) return await executor(exactArguments(words));
     const result = parse(exactArguments(words), exactEnvironment());
     if (result.kind === 'version') {
       await printData(`flockstep ${version()}\n`);

@@ -51,10 +51,11 @@ export const openAsRoot = async (
   // Created before the job record, so that a reader knows an exploration from its start.
   if (options.explore !== undefined)
     await ports.directory.makeDirectory(layout.coverage(view.epoch));
+  const mayGrow = options.join !== undefined && membership.control.feeder === undefined;
   const { job } = await ensureJobRecord(ports.directory, {
     epoch: view.epoch,
     shards: options.shards,
-    shardsOfNew: options.join === undefined ? shardsFor(options.size) : SHARDS_MAX,
+    shardsOfNew: mayGrow ? SHARDS_MAX : shardsFor(options.size),
     configuration: configurationDigest(options),
     incarnation,
     items: options.oncePerContent === true ? 'content' : 'named',

@@ -25,4 +25,9 @@ export interface MasterControl extends MemberControl {
    * with that error.
    */
   readonly mayFound?: () => boolean;
+  /**
+   * For a program in this process that stores the job's items as requests. It gets the function that
+   * applies them without a call to root. Its new job has the shards of a single master.
+   */
+  readonly feeder?: (applyUntil: (position: number) => Promise<void>) => void;
 }

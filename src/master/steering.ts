@@ -78,6 +78,7 @@ export class Steering {
     this.master = master;
     this.log = start.requests;
     this.activeAtMs = start.ports.clock.now();
+    start.control.feeder?.((position) => this.applyUntil(position));
   }
 
   get followed(): Followed {

@@ -44,6 +44,8 @@ import {
   markVariable,
 } from './command/process-group.ts';
 import { PythonStarter } from './command/python-starter.ts';
+import { ResidentStarter } from './command/resident-starter.ts';
+import { isResident } from '../command/resident.ts';
 import { ThreadStarter } from './command/thread-starter.ts';
 import { withChanges } from './setup-shell.ts';
 import { LineSplitter } from '../words/lines.ts';
@@ -103,6 +105,7 @@ class Worker {
   lease = '';
   run: CommandRun | null = null;
   output: CommandOutput | null = null;
+  resident: ResidentStarter | undefined;
   /** The assignments that wait for the running command (`WorkerPool.queuesAssignments`). */
   readonly queue: WorkerAssign[] = [];
   /** Returns the queued assignments. It restarts with each command. */
@@ -218,6 +221,7 @@ class Host {
         return;
       case 'flockstep-worker-environment-v1':
         this.environment = withChanges(this.environment, message.changes);
+        for (const { resident } of this.workers) resident?.share(this.environment);
         return this.starter.share(this.environment);
       default:
         assertNever(message, 'message');
@@ -296,7 +300,9 @@ class Host {
     const { item, token } = message;
     const mark = `${this.configuration.mark}-${++this.runCount}`;
     worker.run = new CommandRun({
-      starter: this.starter,
+      starter: isResident(message.argv)
+        ? (worker.resident ??= new ResidentStarter(this.environment))
+        : this.starter,
       mark,
       request: {
         argv: message.argv,
@@ -448,7 +454,9 @@ class Host {
     // killMarked ends whatever still runs after this wait.
     while (this.workers.some(({ run }) => run !== null) && performance.now() < untilMs)
       await new Promise((resolve) => setTimeout(resolve, 10));
+    const reaped = Promise.all(this.workers.map(async ({ resident }) => resident?.end()));
     killMarked(this.configuration.mark);
+    await Promise.race([reaped, sleep(ENDED_MS_MAX)]);
     await Promise.all([this.log.close(), this.starter.reaped()]);
   }
 }

@@ -141,6 +141,7 @@ const conclude = async (
   settings: Settings,
   report: Report,
   { part, monitoring }: { readonly part: Part; readonly monitoring: MetricsAndNotify | null },
+  isSilent = false,
 ): Promise<number> => {
   if (settings.parent !== null) {
     await printJsonOrNoteFailure(report);
@@ -150,7 +151,7 @@ const conclude = async (
   const final = isFine ? { ...report, exitCode: 0 } : report;
   await monitoring?.endMetrics(withWriteFailures(final).exitCode);
   if (settings.json && part !== 'failure') await printJsonOrNoteFailure(withWriteFailures(final));
-  await printMessage(finalText(settings, final, part));
+  if (!isSilent) await printMessage(finalText(settings, final, part));
   const last = withWriteFailures(final);
   await monitoring?.end(last, part === 'whole' ? textReport(last, plainContext(settings)) : null);
   return final.exitCode;
@@ -199,6 +200,8 @@ interface MasterHooks {
   readonly onOutcome?: (outcome: MasterOutcome) => void;
   /** Asked before `--notify` reports the end of this master as that of the job. */
   readonly mayNotify?: MayNotify;
+  /** The caller tells the user how the master has ended. */
+  readonly isSilent?: boolean;
 }
 
 const runOne = async (
@@ -271,7 +274,12 @@ const runOne = async (
   const isLastRoot = rank === 0 && outcome.othersGoOn !== true;
   // A joined master has its own batch job, whose log would otherwise stay empty.
   const others = settings.master.join === undefined ? 'failure' : 'line';
-  return conclude(settings, report, { part: isLastRoot ? 'whole' : others, monitoring });
+  return conclude(
+    settings,
+    report,
+    { part: isLastRoot ? 'whole' : others, monitoring },
+    hooks.isSilent,
+  );
 };
 
 const runMany = async (

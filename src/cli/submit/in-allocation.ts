@@ -22,6 +22,7 @@ import { ERRORS, messageOf } from '../../records/errors.ts';
 import { layout } from '../../records/layout.ts';
 import { TASK_DEFAULTS } from '../../work/options.ts';
 import { printable } from '../../words/words.ts';
+import { waitingForCalls } from '../executor/hold.ts';
 import type { FlagValues } from '../flags/flags.ts';
 import type { Parsed } from '../flags/parse.ts';
 import { holdStopSignals } from '../signals.ts';
@@ -295,7 +296,7 @@ export const inAllocation = async (parsed: Parsed): Promise<number> => {
     holdStopSignals();
   };
   const exitCode = await runOrMaster(parsed, {
-    around: (run) => allocation.around(run),
+    around: (run) => allocation.around(waitingForCalls(run, values)),
     onOutcome,
     mayNotify: (event) => allocation.mayNotify(outcome, event),
   }).catch((error: unknown) => {

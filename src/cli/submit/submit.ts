@@ -113,17 +113,21 @@ const warnOfOlder = async (
   );
 };
 
-const submitAnew = async (order: Order, last: StoredSubmission | null): Promise<Submitted> => {
+const submitAnew = async (
+  order: Order,
+  last: StoredSubmission | null,
+  expectsItems: boolean,
+): Promise<Submitted> => {
   const checked = await checkOrder(order, { say: sayer(order), warn });
   const submission = await createSubmission(order, checked, last);
-  sayer(order)(itemsText(checked));
+  if (!expectsItems) sayer(order)(itemsText(checked));
   await warnOfOlder(order, last === null ? [] : [last.record.name]);
   try {
     // The masters of a stopped job admit nobody while their commands finish.
     const running = last === null ? [] : (await reconcile(last)).running;
     const after = last !== null && isOnSameCluster(last, order) ? running : [];
     const { watch, master } = order.settings;
-    if (checked.open > 0 || watch || master.explore?.hybrid !== undefined)
+    if (checked.open > 0 || expectsItems || watch || master.explore?.hybrid !== undefined)
       return { submission, ids: await askForNodes(submission, order, { after }) };
   } catch (error) {
     const { exitCode } = ERRORS.E_BATCH;
@@ -153,7 +157,8 @@ const report = async (order: Order, { submission, ids }: Submitted): Promise<voi
   if (json) await printJson({ schema: SCHEMA, name, submitted: ids });
 };
 
-export const submit = async (parsed: Parsed): Promise<number> => {
+/** With `expectsItems`, the caller adds the items afterwards, so nodes are needed without any. */
+export const submit = async (parsed: Parsed, { expectsItems = false } = {}): Promise<number> => {
   const order = await orderOf(parsed);
   if (order.plan.notice !== undefined) sayer(order)(order.plan.notice);
   const { dir } = order.settings;
@@ -170,7 +175,7 @@ export const submit = async (parsed: Parsed): Promise<number> => {
   const submitted =
     last !== null && (await goesOn(last, order))
       ? { submission: last, ids: await changeNodes(last, order) }
-      : await submitAnew(order, last);
+      : await submitAnew(order, last, expectsItems);
   await report(order, submitted);
   return 0;
 };

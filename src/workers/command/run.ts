@@ -130,7 +130,16 @@ export class CommandRun {
       ended: (exitStatus, signal, mayBeLeft, usage) => {
         this.usage = mayBeLeft ? null : (usage ?? null);
         this.leaderEnded(exitStatus, signal, mayBeLeft);
+        this.awaitLeftovers({ outputMs: 0, detachedMs: 0 }, POLL_MS);
       },
+      returned: (exitStatus, usage) => {
+        this.usage = usage;
+        this.isOutputClosed = true;
+        this.leaderEnded(exitStatus, null, false);
+        this.end();
+      },
+      isBeingEnded: () => this.state.termination !== null,
+      setTimed: (isTimed) => this.setTimed(isTimed),
     });
   }
 
@@ -142,17 +151,25 @@ export class CommandRun {
     return this.state.phase === 'ended';
   }
 
+  private setTimed(isTimed: boolean): void {
+    const { timeoutMs, killGraceMs } = this.options;
+    this.clock.cancel(this.timeoutTimer);
+    if (isTimed && timeoutMs > 0)
+      this.timeoutTimer = this.clock.after(timeoutMs, () => this.terminate(killGraceMs, 'timeout'));
+  }
+
   private started(pid: number): void {
-    const { timeoutMs, memoryBytes, killGraceMs, onStart } = this.options;
+    const { memoryBytes, onStart } = this.options;
+    const isTakenOver = this.pid !== null;
     this.pid = pid;
-    this.step({ kind: 'started' });
+    if (!isTakenOver) this.step({ kind: 'started' });
     onStart(pid);
     if (this.clock.isPaused) this.descendants.suspend();
     const { termination } = this.state;
     // `terminate` was called before the command had started.
     if (termination !== null) this.interrupt(termination.signal);
-    if (timeoutMs > 0)
-      this.timeoutTimer = this.clock.after(timeoutMs, () => this.terminate(killGraceMs, 'timeout'));
+    if (isTakenOver) return;
+    this.setTimed(true);
     const sets = (): number[][] => [this.descendants.sample()];
     const { reserved } = this.options;
     if (memoryBytes === undefined) {
@@ -283,7 +300,6 @@ export class CommandRun {
     this.clock.cancel(this.timeoutTimer);
     if (!mayBeLeft) this.isGroupEmpty = true;
     this.step({ kind: 'leader-ended' });
-    this.awaitLeftovers({ outputMs: 0, detachedMs: 0 }, POLL_MS);
   }
 
   private awaitLeftovers(waited: { outputMs: number; detachedMs: number }, pauseMs: number): void {

@@ -18,6 +18,7 @@ export interface StartRequest {
 }
 
 export interface StartEvents {
+  /** Called again if another process takes the command over before it has begun. */
   started(pid: number): void;
   /** Called instead of `started`, and never synchronously by `start`. */
   failed(error: unknown): void;
@@ -26,6 +27,12 @@ export interface StartEvents {
    * leader and the processes that it has waited for.
    */
   ended(exitStatus: number | null, signal: string | null, mayBeLeft: boolean, usage?: Usage): void;
+  /** Called instead of `ended` if the leader stays for the next command. Its output has been read. */
+  returned?(exitStatus: number, usage: Usage): void;
+  /** True once the command has been told to end. It may then not call `returned`. */
+  isBeingEnded?(): boolean;
+  /** False stops the timeout, and true begins it anew. */
+  setTimed?(isTimed: boolean): void;
 }
 
 export interface Starter {

@@ -1,0 +1,94 @@
+/**
+ * Decides whether a call has a stored outcome, and otherwise which item runs it.
+ *
+ * Each version of a call is an item of its own, whose key has four parts: 12 digits that depend on
+ * the rest, 32 of the call's identity, 16 of its version, and 4 that count its earlier results. So
+ * the ledger's keys alone give the history of a call.
+ */
+import { hash } from 'node:crypto';
+import type { EndedItem, ItemChange } from '../../ledger/shard/follower.ts';
+import type { FlagValues } from '../flags/flags.ts';
+import type { Call } from './channel.ts';
+import { changeSince, HOST_FAILED, type Doubt, type Outcome } from './outcomes.ts';
+
+const keyOf = (identity: string, version: string, generation: number): string => {
+  const parts = identity + version + generation.toString(16).padStart(4, '0');
+  return hash('sha256', parts).slice(0, 12) + parts;
+};
+
+export const identityIn = (key: string): string => key.slice(12, 44);
+const versionIn = (key: string): string => key.slice(44, 60);
+const generationIn = (key: string): number => parseInt(key.slice(60), 16);
+
+/** Returns how often `key` has been counted, including this time. */
+export const count = (counts: Map<string, number>, key: string): number => {
+  const times = (counts.get(key) ?? 0) + 1;
+  counts.set(key, times);
+  return times;
+};
+
+export interface Choice {
+  readonly item: string;
+  /** The outcome to return. Without one, the item must run. */
+  readonly kept?: EndedItem;
+  readonly doubt?: Doubt;
+  /** The token of the failure that this run replaces. */
+  readonly failedToken?: number;
+}
+
+export class CallHistory {
+  private readonly rerun: FlagValues['rerun'];
+  private readonly retriesFailed: boolean;
+  private readonly read: (ended: EndedItem) => Outcome | null;
+  /** By identity. */
+  private readonly ended = new Map<string, EndedItem[]>();
+  /** The n-th of several equal calls has the same identity in each run. */
+  private readonly occurrences = new Map<string, number>();
+
+  constructor(values: FlagValues, read: (ended: EndedItem) => Outcome | null) {
+    this.rerun = values.rerun;
+    this.retriesFailed =
+      values.rerun === 'failed' || values.rerun === 'all' || values['retry-failed'] === true;
+    this.read = read;
+  }
+
+  note(change: ItemChange): void {
+    if (change.kind === 'selection') return;
+    const identity = identityIn(change.item);
+    const others = (this.ended.get(identity) ?? []).filter(({ item }) => item !== change.item);
+    this.ended.set(identity, change.kind === 'ended' ? [...others, change] : others);
+  }
+
+  choose(call: Call): Choice {
+    const occurrence = count(this.occurrences, call.identity);
+    const identity = hash('sha256', `${call.identity} ${occurrence}`).slice(0, 32);
+    const version = call.version.slice(0, 16);
+    const newestFirst = (this.ended.get(identity) ?? []).toSorted(
+      (a, b) => generationIn(b.item) - generationIn(a.item),
+    );
+    this.ended.delete(identity);
+    const own = newestFirst.find(({ item }) => versionIn(item) === version);
+    if (own?.status === 'failed') return this.afterFailure(own);
+    const latest = newestFirst.find(({ status }) => status === 'done');
+    if (latest === undefined) return { item: keyOf(identity, version, 0) };
+    const isAgain =
+      this.rerun === 'all' ||
+      (this.rerun === 'changed' && (own === undefined || this.hasChanged(own)));
+    if (isAgain) return { item: keyOf(identity, version, generationIn(latest.item) + 1) };
+    if (own === undefined) return { item: latest.item, kept: latest, doubt: 'code' };
+    return { item: own.item, kept: own };
+  }
+
+  private afterFailure(failed: EndedItem): Choice {
+    const { item, token, state, ending } = failed;
+    const hasNotRun = state.cancelled === true || ending?.result.exitStatus === HOST_FAILED;
+    return hasNotRun || this.retriesFailed || this.hasChanged(failed)
+      ? { item, failedToken: token }
+      : { item, kept: failed, doubt: 'failure' };
+  }
+
+  private hasChanged(ended: EndedItem): boolean {
+    const outcome = this.read(ended);
+    return outcome === null || changeSince(outcome) !== undefined;
+  }
+}

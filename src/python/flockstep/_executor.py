@@ -1,0 +1,279 @@
+"""A `concurrent.futures.Executor` whose calls are the items of a job."""
+from __future__ import annotations
+
+import atexit
+import collections
+import concurrent.futures
+import contextlib
+import itertools
+import os
+import shlex
+import sys
+import threading
+import time
+import warnings
+from collections.abc import Callable, Iterable, Iterator
+from concurrent.futures import Future
+from typing import Any, Literal, TypeVar
+
+from . import _outcome
+from ._calls import Calls, Functions
+from ._connection import Connection
+from ._errors import BrokenExecutor, CallFailed, RemoteTraceback, ResumeWarning
+from ._master import FlockstepError
+from ._store import Store
+
+T = TypeVar("T")
+
+DOUBTS = {
+    "code": "stored results of {} come from another version of the function, or of code or "
+    'globals that it uses; rerun="changed" runs those calls again',
+    "file": "stored results of {} come from an older version of a file that an argument names; "
+    'rerun="changed" runs those calls again',
+    "failure": 'calls of {} have failed in an earlier run; rerun="failed" runs them again',
+}
+
+
+class Executor(concurrent.futures.Executor):
+    """Runs calls in worker processes, and keeps their results in the directory `output`.
+
+    The same calls in a later run return those results. `rerun` chooses the calls that run again.
+    With `nodes`, the workers are in batch jobs, and go on when this program ends. Other keywords
+    are options of `flockstep run` or `flockstep submit`: `time="2h"` is `--time 2h`.
+
+    Whoever can write to `output` can run code in this program and in its workers.
+    """
+
+    def __init__(
+        self,
+        output: str | os.PathLike[str] = "flockstep-out",
+        workers: int | None = None,
+        *,
+        initializer: Callable[..., object] | None = None,
+        initargs: Iterable[Any] = (),
+        nodes: int | None = None,
+        rerun: Literal["changed", "failed", "all"] | None = None,
+        max_workers: int | None = None,
+        **options: object,
+    ) -> None:
+        workers = max_workers if workers is None else workers
+        if workers is not None and workers <= 0:
+            raise ValueError("workers must be greater than 0")
+        if initializer is not None and not callable(initializer):
+            raise TypeError("initializer must be a callable")
+        self._output = os.path.abspath(output)
+        self._store = Store(self._output)
+        self._has_nodes = nodes is not None
+        self._pid = os.getpid()
+        self._lock = threading.RLock()
+        self._numbers = itertools.count()
+        self._open: dict[int, Future[Any]] = {}
+        self._warned: set[str] = set()
+        self._is_shut_down = self._is_leaving = False
+        self._cause: tuple[str, str] | None = None
+        self._ready, self._ended = threading.Event(), threading.Event()
+        caller = sys._getframe(1)
+        self._place = (caller.f_code.co_filename, caller.f_lineno)
+        options = {**options, "workers": workers, "nodes": nodes, "rerun": rerun}
+        self._connection = Connection(self._output, options)
+        self._reader = threading.Thread(target=self._read, name="flockstep-reader", daemon=True)
+        atexit.register(self._at_exit)
+        self._reader.start()
+        with self._leaving_on_error():
+            self._ready.wait()
+            if self._cause is not None:
+                raise FlockstepError(*self._cause)
+            self._functions = Functions(self._store, initializer, tuple(initargs))
+
+    def submit(  # type: ignore[override]
+        self, fn: Callable[..., T], /, *args: Any, **kwargs: Any
+    ) -> Future[T]:
+        number, future = self._submit(Calls(self._functions, fn), args, kwargs)
+        future.add_done_callback(lambda it: self._cancel([number]) if it.cancelled() else None)
+        return future
+
+    def map(
+        self,
+        fn: Callable[..., T],
+        *iterables: Iterable[Any],
+        timeout: float | None = None,
+        chunksize: int = 1,
+    ) -> Iterator[T]:
+        """Each call is an item of its own, so `chunksize` has no effect."""
+        if chunksize < 1:
+            raise ValueError("chunksize must be >= 1.")
+        deadline = None if timeout is None else time.monotonic() + timeout
+        calls = Calls(self._functions, fn)
+        submitted = collections.deque(self._submit(calls, args, {}) for args in zip(*iterables))
+
+        def results() -> Iterator[T]:
+            try:
+                while submitted:
+                    left = None if deadline is None else deadline - time.monotonic()
+                    submitted[0][1].exception(left)
+                    yield submitted.popleft()[1].result()
+            finally:
+                if not self._has_nodes:
+                    rest = [number for number, future in submitted if future.cancel()]
+                    self._cancel(rest, kind="abandon")
+
+        return results()
+
+    def shutdown(self, wait: bool = True, *, cancel_futures: bool = False) -> None:
+        if os.getpid() != self._pid:
+            return
+        with self._leaving_on_error():
+            with self._lock:
+                self._is_shut_down = True
+                cancelled = list(self._open.items()) if cancel_futures else []
+            self._cancel([number for number, future in cancelled if future.cancel()])
+            self._connection.send(type="close")
+            if wait:
+                self._await_end()
+
+    def __exit__(self, kind: type[BaseException] | None, *_: object) -> None:  # type: ignore
+        if kind is not None and (self._has_nodes or issubclass(kind, KeyboardInterrupt)):
+            self._leave()
+        elif not self._is_shut_down:
+            self.shutdown()
+
+    def _at_exit(self) -> None:
+        if self._has_nodes or getattr(sys, "last_type", None) is KeyboardInterrupt:
+            self._leave()
+        else:
+            self.shutdown()
+
+    def _leave(self) -> None:
+        """Ends the work on this host. The open calls stay in the job."""
+        if os.getpid() == self._pid:
+            self._is_shut_down = self._is_leaving = True
+            self._connection.send(type="leave")
+            self._await_end()
+
+    @contextlib.contextmanager
+    def _leaving_on_error(self) -> Iterator[None]:
+        try:
+            yield
+        except BaseException:
+            self._leave()
+            raise
+
+    def _await_end(self) -> None:
+        # A callback of a future runs in the reader.
+        if threading.current_thread() is not self._reader:
+            self._ended.wait()
+
+    def _submit(
+        self, calls: Calls, args: tuple[Any, ...], kwargs: dict[str, Any]
+    ) -> tuple[int, Future[Any]]:
+        self._check_open()
+        number = next(self._numbers)
+        future: Future[Any] = Future()
+        try:
+            call = calls.describe(args, kwargs)
+        except Exception as error:
+            future.set_exception(error)
+            return number, future
+        with self._lock:
+            self._check_open()
+            self._open[number] = future
+            self._connection.send(type="call", id=number, **call)
+        return number, future
+
+    def _check_open(self) -> None:
+        if os.getpid() != self._pid:
+            raise RuntimeError("cannot use an executor in a forked process")
+        if self._is_shut_down:
+            raise RuntimeError("cannot schedule new futures after shutdown")
+        if self._cause is not None:
+            raise BrokenExecutor(*self._cause)
+
+    def _cancel(self, numbers: list[int], kind: str = "cancel") -> None:
+        for number in numbers:
+            self._start(number)
+        if numbers:
+            self._connection.send(type=kind, ids=numbers)
+
+    def _start(self, number: int) -> bool:
+        """Marks an open call as running. If it is cancelled, tells `wait` so, exactly once."""
+        with self._lock:
+            future = self._open.get(number)
+            if future is not None and (future.running() or future.set_running_or_notify_cancel()):
+                return True
+            self._open.pop(number, None)
+            return False
+
+    def _take(self, number: int) -> Future[Any] | None:
+        with self._lock:
+            return self._open.pop(number) if self._start(number) else None
+
+    def _read(self) -> None:
+        try:
+            for message in self._connection.messages():
+                if message["type"] == "ready":
+                    self._ready.set()
+                elif message["type"] == "running":
+                    self._start(message["id"])
+                elif message["type"] == "ended":
+                    self._settle(message)
+                else:
+                    self._cause = (message["code"], message["text"])
+        finally:
+            self._end()
+
+    def _end(self) -> None:
+        with self._lock:
+            if self._cause is not None and self._is_leaving:
+                # Nobody waits for the futures that would report this.
+                print(f"flockstep: {FlockstepError(*self._cause)}", file=sys.stderr)
+            self._cause = self._cause or (
+                "E_INTERRUPTED", "the executor's process has ended; the same script resumes the job"
+            )
+        try:
+            for future in filter(None, map(self._take, list(self._open))):
+                future.set_exception(BrokenExecutor(*self._cause))
+        finally:
+            atexit.unregister(self._at_exit)
+            self._ready.set()
+            self._ended.set()
+
+    def _settle(self, ended: dict[str, Any]) -> None:
+        future = self._take(ended["id"])
+        if future is None:
+            return
+        outcome = _outcome.parse(ended["line"])
+        try:
+            if "doubt" in ended:
+                self._warn(DOUBTS[ended["doubt"]].format(ended["name"].partition("(")[0]))
+            if "failure" not in ended and "result" in outcome:
+                return future.set_result(_outcome.result_in(self._store, outcome))
+            failure = self._error_of(ended, outcome)
+        except Exception as error:
+            failure = error
+        future.set_exception(failure)
+
+    def _warn(self, text: str) -> None:
+        """If a filter turns the warning into an error, every such call raises it."""
+        if text not in self._warned:
+            warnings.warn_explicit(text, ResumeWarning, *self._place)
+            self._warned.add(text)
+
+    def _error_of(self, ended: dict[str, Any], outcome: dict[str, Any]) -> BaseException:
+        if "failure" not in ended:
+            return CallFailed(f"the result of {ended['name']} was removed, or cut by max_output")
+        failure = ended["failure"]
+        where = ended["name"] + (f" on {failure['host']}" if failure["host"] else "")
+        if failure["isCancelled"]:
+            return concurrent.futures.CancelledError(f"{ended['name']} was cancelled on request")
+        error: BaseException
+        if "error" not in outcome:
+            logs = shlex.join(["flockstep", "logs", self._output, failure["item"]])
+            error = CallFailed(f"{where} has failed: {failure['reason']}; see `{logs}`")
+            if failure["stderr"]:
+                error.__cause__ = RemoteTraceback(f"{where}\n{failure['stderr']}")
+        elif "initializer" in outcome:
+            error = BrokenExecutor("E_SETUP", f"the initializer has raised {outcome['error']}")
+            error.__cause__ = _outcome.error_in(self._store, outcome, where)
+        else:
+            error = _outcome.error_in(self._store, outcome, where)
+        return error

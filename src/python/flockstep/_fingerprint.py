@@ -1,0 +1,182 @@
+"""Digests that recognise a call in a later run.
+
+A pickle cannot do that: it depends on hash seeds, on which equal strings are one object, on
+random ids of classes, and on file names and line numbers. A fingerprint covers what a pickle
+would carry, without those.
+
+A function or class enters a digest only by its name. Its code and the globals that it uses make
+the *version*, so that an edit can be told from another call. A lambda has no name, so all of it
+enters the digest, as do the variables that a nested function has captured.
+"""
+from __future__ import annotations
+
+import dis
+import functools
+import hashlib
+import sys
+import types
+import typing
+from collections.abc import Iterable
+from typing import Any
+
+import cloudpickle
+
+from ._pickling import DEFINITIONS, METHODS, CachedFunction, module_of, random_module_of
+from ._sources import absolute
+
+ATOMS = frozenset({type(None), bool, float, complex})
+# Python fills these in by itself, some only on first use, or with addresses and line numbers.
+INCIDENTAL = frozenset(
+    {
+        "__annotate_func__", "__annotations__", "__annotations_cache__", "__dict__", "__doc__",
+        "__firstlineno__", "__slotnames__", "__static_attributes__", "__weakref__", "_abc_impl",
+        "_value2member_map_",
+    }
+)
+CODE_FIELDS = (
+    "co_code", "co_consts", "co_names", "co_varnames", "co_freevars", "co_cellvars", "co_flags",
+    "co_argcount", "co_posonlyargcount", "co_kwonlyargcount", "co_exceptiontable",
+)
+
+
+def combine(kind: str, parts: Iterable[bytes]) -> bytes:
+    """Each part ends itself, so no two lists of parts give the same bytes."""
+    return b"#" + hashlib.sha256(kind.encode() + b"\0" + b"".join(parts)).digest()
+
+
+@functools.lru_cache(maxsize=4096)
+def names_in(code: types.CodeType) -> tuple[frozenset[str], frozenset[str]]:
+    """The globals that the code or its nested functions use, and the modules that they import."""
+    variables, modules = set(), set()
+    steps = [each for each in dis.get_instructions(code) if each.opname != "EXTENDED_ARG"]
+    for at, step in enumerate(steps):
+        if step.opname in ("LOAD_GLOBAL", "LOAD_NAME", "STORE_GLOBAL"):
+            variables.add(step.argval)
+        elif step.opname == "IMPORT_NAME":
+            level, members = steps[at - 2].argval, steps[at - 1].argval
+            prefix = "." * level + (f"{step.argval}." if step.argval else "")
+            modules.update(prefix + member for member in members or ["*"])
+    for constant in code.co_consts:
+        if isinstance(constant, types.CodeType):
+            variables.update(names_in(constant)[0])
+            modules.update(names_in(constant)[1])
+    return frozenset(variables), frozenset(modules)
+
+
+def is_copied(module: str | None) -> bool:
+    """Whether cloudpickle sends the module's definitions, instead of their names."""
+    copied = ["__main__", *cloudpickle.list_registry_pickle_by_value()]
+    return module is None or any(f"{module}.".startswith(f"{name}.") for name in copied)
+
+
+class Fingerprint:
+    """Digests values, and collects the definitions and modules that they depend on."""
+
+    def __init__(self) -> None:
+        self.definitions: dict[int, Any] = {}
+        self.modules: set[str] = set()
+        # Holds each value too, because the id of a freed object is used again.
+        self._known: dict[int, tuple[bytes, object]] = {}
+
+    def of(self, value: Any) -> bytes:
+        kind = type(value)
+        if kind is int:
+            return b"i%x;" % value
+        if kind in ATOMS:
+            return b"a%r;" % value
+        if kind is str:
+            text = value.encode("utf-8", "surrogatepass")
+            return b"s%d:%b" % (len(text), text)
+        if kind is bytes or kind is bytearray:
+            return combine(kind.__name__, [hashlib.sha256(value).digest()])
+        if kind is tuple:
+            return combine("tuple", map(self.of, value))
+        if id(value) not in self._known:
+            # A cycle that leads back to the value finds this number.
+            self._known[id(value)] = (b"^%d;" % len(self._known), value)
+            self._known[id(value)] = (self._of_object(value), value)
+        return self._known[id(value)][0]
+
+    def version(self) -> bytes:
+        """Digests the definitions that were met, and those that they use."""
+        digests: dict[int, bytes] = {}
+        while len(digests) < len(self.definitions):
+            for key, definition in list(self.definitions.items()):
+                if key not in digests:
+                    digests[key] = self.of((definition.__qualname__, self._body(definition)))
+        return combine("version", sorted(set(digests.values())))
+
+    def _of_object(self, value: Any) -> bytes:
+        kind = type(value)
+        if kind is list:
+            return combine("list", map(self.of, value))
+        if kind is dict:
+            return combine("dict", map(self.of, value.items()))
+        if isinstance(value, (set, frozenset)):
+            head = self.of((kind, getattr(value, "__dict__", None)))
+            return combine("set", [head, *sorted(map(self.of, value))])
+        return combine("object", map(self.of, self._parts(value)))
+
+    def _parts(self, value: Any) -> tuple[object, ...]:
+        if isinstance(value, DEFINITIONS):
+            return self._name(value)
+        if isinstance(value, types.ModuleType):
+            self.modules.add(value.__name__)
+            return "module", value.__name__
+        if isinstance(value, types.CodeType):
+            return ("code", *(getattr(value, field, None) for field in CODE_FIELDS))
+        if isinstance(value, METHODS) and random_module_of(value) is not None:
+            return "random", random_module_of(value), value.__name__
+        if isinstance(value, functools.cached_property):
+            return "cached property", value.func
+        if type(value) is typing.TypeVar:
+            return "type variable", repr(value)
+        reducer = cloudpickle.CloudPickler.dispatch_table.get(type(value))
+        reduced = reducer(value) if reducer else value.__reduce_ex__(4)
+        if isinstance(reduced, str):
+            module = getattr(value, "__module__", None) or ""
+            self.modules.add(module)
+            return "global", module, reduced, getattr(value, "__wrapped__", None)
+        return (*reduced[:3], *(list(items or ()) for items in reduced[3:5]))
+
+    def _name(self, value: Any) -> tuple[object, ...]:
+        module = module_of(value)
+        name = ("definition", value.__module__, value.__qualname__)
+        if not is_copied(module) or (isinstance(value, type) and value.__module__ == "builtins"):
+            self.modules.add(value.__module__)
+            return name
+        if value.__name__ == "<lambda>":
+            return (*name, self._body(value))
+        self.definitions[id(value)] = value
+        if module is not None or isinstance(value, type):
+            return name
+        return (*name, value.__wrapped__ if type(value) is CachedFunction else captured(value))
+
+    def _body(self, value: Any) -> object:
+        if type(value) is CachedFunction:
+            return value.__wrapped__
+        attributes = sorted(item for item in vars(value).items() if item[0] not in INCIDENTAL)
+        if isinstance(value, type):
+            return type(value), value.__bases__, attributes
+        variables, modules = names_in(value.__code__)
+        scope = value.__globals__
+        self.modules.update(absolute(name, scope.get("__package__")) for name in modules)
+        used = [(name, scope[name]) for name in sorted(variables) if name in scope]
+        for _, each in used:
+            if isinstance(each, types.ModuleType):
+                self._add_submodules(each.__name__, value.__code__)
+        return value.__code__, used, captured(value), attributes
+
+    def _add_submodules(self, package: str, code: types.CodeType) -> None:
+        """After `import a.b`, a function that calls `a.b.f` has only `a` among its globals."""
+        for name in code.co_names:
+            if f"{package}.{name}" in sys.modules:
+                self.modules.add(f"{package}.{name}")
+                self._add_submodules(f"{package}.{name}", code)
+        for constant in code.co_consts:
+            if isinstance(constant, types.CodeType):
+                self._add_submodules(package, constant)
+
+
+def captured(function: types.FunctionType) -> object:
+    return function.__closure__, function.__defaults__, function.__kwdefaults__

@@ -1,0 +1,80 @@
+"""Reads any job through `flockstep status` and `flockstep results`."""
+from __future__ import annotations
+
+import contextlib
+import json
+import os
+import subprocess
+import sys
+from typing import Any
+
+from ._master import FlockstepError
+from ._runtime_command import error_in, find_command, flags_of
+from ._store import Store
+
+# The columns that only an executor reads.
+INTERNAL = ("python-function", "python-arguments", "pickle", "files", "edited", "initializer")
+
+
+class Job:
+    """A job that is queued, running or over. Each method reads its present state."""
+
+    def __init__(self, directory: str | os.PathLike[str]) -> None:
+        self.directory = os.path.abspath(directory)
+
+    def __repr__(self) -> str:
+        return f"flockstep.open({self.directory!r})"
+
+    def status(self) -> dict[str, Any]:
+        """The object that `flockstep status --json` prints."""
+        return self._read("status", "--json")[0]
+
+    def results(
+        self, *, current: bool = False, unfinished: bool = False, unpickle: bool = False
+    ) -> list[dict[str, Any]]:
+        """One row for each ended item, as `pandas.DataFrame` takes them.
+
+        `current` leaves out the items of earlier runs, and `unfinished` adds the open ones. A
+        call's `result` that is not plain JSON is a short text, unless `unpickle` is set, which
+        can run code that the directory holds.
+        """
+        flags = flags_of({"current": current, "all": unfinished})
+        rows = self._read("results", "--jsonl", "--fields", *flags)
+        store = Store(self.directory.removesuffix("/.flockstep"))
+        for row in rows:
+            if row.get("python-function") is not None:
+                convert_call(row, store if unpickle else None)
+        return rows
+
+    def _read(self, command: str, *flags: str) -> list[dict[str, Any]]:
+        words = [find_command(), command, *flags, self.directory]
+        ran = subprocess.run(words, stdin=subprocess.DEVNULL, capture_output=True)
+        messages = ran.stderr.decode(errors="replace")
+        # The exit status of `status` also tells the state of the job.
+        if ran.returncode != 0 and not (command == "status" and ran.stdout):
+            raise error_in(messages)
+        sys.stderr.write(messages)
+        return [json.loads(line) for line in ran.stdout.splitlines()]
+
+
+def convert_call(row: dict[str, Any], store: Store | None) -> None:
+    arguments = row["python-arguments"]
+    row["args"] = json.loads(arguments) if arguments.startswith("[") else None
+    if store is not None:
+        args, row["kwargs"] = store.unpack(arguments) if row["args"] is None else (row["args"], {})
+        row["args"] = list(args)
+        if row["status"] == "done" and row.get("pickle"):
+            row["result"] = store.unpack(row["pickle"])
+    for column in INTERNAL:
+        row.pop(column, None)
+
+
+def open(directory: str | os.PathLike[str] = "flockstep-out") -> Job:
+    """Raises `FlockstepError` if the directory holds no job."""
+    job = Job(directory)
+    with contextlib.suppress(FlockstepError):
+        job.status()
+        return job
+    # A retired job has results, but no status.
+    job.results()
+    return job

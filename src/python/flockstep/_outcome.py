@@ -1,0 +1,85 @@
+"""The outcome of a call, which is the last line of its item's standard output.
+
+The line is a JSON object with `result` or `error`. If it also has `pickle`, those two are only
+for people. `flockstep results --fields` and the report read it like any other last line.
+"""
+from __future__ import annotations
+
+import contextlib
+import json
+import pickle
+import traceback
+from typing import Any
+
+from ._calls import brief
+from ._errors import CallFailed, RemoteTraceback
+from ._pickling import dumps
+from ._store import Store, plain_json
+
+SUMMARY_CHARACTERS_MAX = 300
+
+
+def of_result(store: Store, value: object) -> dict[str, object]:
+    if plain_json(value) is not None:
+        return {"result": value}
+    return {"result": brief(value)[:SUMMARY_CHARACTERS_MAX], "pickle": store.pack(value)}
+
+
+def of_error(store: Store, error: BaseException, trace: str) -> dict[str, object]:
+    """The exception has a pickle of its own, so that its traceback arrives in any case."""
+    summary = "".join(traceback.format_exception_only(type(error), error)).strip()
+    packed = store.pack((pickle_of(error), trace))
+    return {"error": summary[:SUMMARY_CHARACTERS_MAX], "pickle": packed}
+
+
+class Unconstructed:
+    """Pickles an exception whose constructor takes other arguments than its `args`."""
+
+    def __init__(self, error: BaseException) -> None:
+        self.error = error
+
+    def __reduce__(self) -> Any:
+        return new_error, (type(self.error), self.error.args), vars(self.error)
+
+
+def new_error(kind: type[BaseException], args: tuple[Any, ...]) -> BaseException:
+    error = kind.__new__(kind)
+    error.args = args
+    return error
+
+
+def pickle_of(error: BaseException) -> bytes:
+    """Prefers the form that keeps the message. Empty if the exception cannot be pickled."""
+    usable = b""
+    for form in (error, Unconstructed(error)):
+        with contextlib.suppress(Exception):
+            content = dumps(form)
+            if str(pickle.loads(content)) == str(error):
+                return content
+            usable = usable or content
+    return usable
+
+
+def parse(line: str) -> dict[str, Any]:
+    """Empty if the line is no outcome."""
+    with contextlib.suppress(ValueError):
+        outcome = json.loads(line)
+        if isinstance(outcome, dict):
+            return outcome
+    return {}
+
+
+def result_in(store: Store, outcome: dict[str, Any]) -> Any:
+    return store.unpack(outcome["pickle"]) if "pickle" in outcome else outcome["result"]
+
+
+def error_in(store: Store, outcome: dict[str, Any], where: str) -> BaseException:
+    content, trace = store.unpack(outcome["pickle"])
+    error: BaseException
+    try:
+        error = pickle.loads(content)
+    except Exception:
+        error = CallFailed(f"{where} raised {outcome['error']}")
+    # Plain assignment fails for a frozen dataclass.
+    BaseException.__setattr__(error, "__cause__", RemoteTraceback(f"{where}\n{trace.rstrip()}"))
+    return error

@@ -1,0 +1,90 @@
+"""Pickles values so that the script and its workers agree on what `__main__` defines.
+
+cloudpickle copies a class of `__main__` into each pickle, under a random id. A result of an
+earlier run would then be an instance of another class than the script's, and loading a result
+would replace the methods of the script's class. So only the record of a function holds copies.
+Arguments and results name the definitions, and each side looks them up in its own `__main__`.
+"""
+from __future__ import annotations
+
+import functools
+import io
+import sys
+import types
+from typing import Any
+
+import cloudpickle
+
+PROTOCOL = 5
+CachedFunction: type = type(functools.lru_cache(len))
+DEFINITIONS = (type, types.FunctionType, CachedFunction)
+METHODS = (types.MethodType, types.BuiltinMethodType)
+# Their functions are methods of one generator. A copy of it would repeat in every worker.
+RANDOM_MODULES = ("random", "numpy.random")
+
+
+def look_up(module: str, name: str) -> Any:
+    __import__(module)
+    return functools.reduce(getattr, name.split("."), sys.modules[module])
+
+
+def module_of(definition: Any) -> str | None:
+    """The module in which a function or class is found under its own name, if there is one."""
+    module: str = definition.__module__
+    try:
+        is_found = module in sys.modules and look_up(module, definition.__qualname__) is definition
+    except AttributeError:
+        return None
+    return module if is_found else None
+
+
+def random_module_of(method: Any) -> str | None:
+    for module in RANDOM_MODULES:
+        if getattr(sys.modules.get(module), getattr(method, "__name__", ""), None) is method:
+            return module
+    return None
+
+
+def main_variables() -> dict[str, Any]:
+    return vars(sys.modules["__main__"])
+
+
+def with_cache(function: Any, parameters: dict[str, Any]) -> Any:
+    return functools.lru_cache(**parameters)(function)
+
+
+class MainVariables:
+    def __reduce__(self) -> Any:
+        return main_variables, ()
+
+
+class Pickler(cloudpickle.CloudPickler):  # type: ignore[misc]
+    def __init__(self, file: io.BytesIO, copies_main: bool) -> None:
+        super().__init__(file, PROTOCOL)
+        self.copies_main = copies_main
+        if copies_main:
+            # The copied functions get the variables of the worker's `__main__` as their globals.
+            self.globals_ref[id(main_variables())] = MainVariables()
+
+    def reducer_override(self, value: Any) -> Any:
+        if isinstance(value, METHODS) and random_module_of(value) is not None:
+            return look_up, (random_module_of(value), value.__name__)
+        if isinstance(value, DEFINITIONS):
+            return self.reduce_definition(value)
+        if isinstance(value, functools.cached_property):
+            return functools.cached_property, (value.func,), {"attrname": value.attrname}
+        return super().reducer_override(value)
+
+    def reduce_definition(self, value: Any) -> Any:
+        module = module_of(value)
+        if module == "__main__" and not self.copies_main:
+            return look_up, (module, value.__qualname__)
+        if type(value) is CachedFunction and module in ("__main__", None):
+            return with_cache, (value.__wrapped__, value.cache_parameters())
+        return super().reducer_override(value)
+
+
+def dumps(value: object, copies_main: bool = False) -> bytes:
+    file = io.BytesIO()
+    Pickler(file, copies_main).dump(value)
+    return file.getvalue()

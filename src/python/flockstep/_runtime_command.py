@@ -1,0 +1,56 @@
+"""Finds the `flockstep` command, which does all the coordination."""
+from __future__ import annotations
+
+import os
+import re
+import shutil
+from collections.abc import Mapping, Sequence
+from typing import Any
+
+from . import _master
+from ._master import FlockstepError
+
+BUNDLED = os.path.join(os.path.dirname(os.path.abspath(__file__)), "_runtime", "bin", "flockstep")
+
+
+def find_command() -> str:
+    """The runtime of the wheel comes first, because it has the version of this package."""
+    name = os.environ.get("FLOCKSTEP") or "flockstep"
+    found = shutil.which(BUNDLED) or shutil.which(name)
+    if found is None:
+        raise FlockstepError(
+            "E_COMMAND", f"{name} was not found: install the wheel, or put the command in PATH"
+        )
+    return found
+
+
+def flags_of(options: Mapping[str, object]) -> list[str]:
+    """`max_attempts=2` is `--max-attempts=2`, True is a bare flag, and a list is joined."""
+    words = []
+    for name, value in options.items():
+        flag = "--" + name.replace("_", "-")
+        if value is True:
+            words.append(flag)
+        elif isinstance(value, (list, tuple)):
+            separator = " " if name in ("batch_option", "sbatch") else ","
+            words.append(f"{flag}={separator.join(map(str, value))}")
+        elif value is not None and value is not False:
+            words.append(f"{flag}={value}")
+    return words
+
+
+def error_in(stderr: str) -> FlockstepError:
+    """The error that the command has printed."""
+    found = re.search(r"^flockstep: (.*) \[(E_[A-Z_]+)[^\]]*\]", stderr, re.MULTILINE)
+    if found is None:
+        return FlockstepError("E_CONTROL", stderr.strip() or "flockstep has ended without a word")
+    return FlockstepError(found[2], found[1])
+
+
+class Master(_master.Master):
+    """A master whose items this program takes itself. It uses the package's own runtime."""
+
+    def __init__(
+        self, dir: Any, output: Any, command: Sequence[str] = (), *args: Any, **options: Any
+    ) -> None:
+        super().__init__(dir, output, command or (find_command(),), *args, **options)

@@ -1,0 +1,123 @@
+"""Turns values into short texts, and keeps the large ones in files that their digest names."""
+from __future__ import annotations
+
+import base64
+import contextlib
+import hashlib
+import json
+import math
+import os
+import pickle
+import re
+import time
+from typing import Any
+
+from ._master import FlockstepError
+from ._pickling import dumps
+
+FOLDER = "python"
+# A value of an item has at most 4096 characters, which base64 fills with this many bytes.
+INLINE_BYTES_MAX = 3000
+PLAIN_VALUES_MAX = 200
+# Another host's new file may be hidden for a moment.
+VISIBILITY_PAUSES_SECONDS = (0.0, 0.1, 0.4, 1.5, 3.0)
+
+
+def plain_json(value: object) -> str | None:
+    """The value as JSON, if that is short and gives back exactly the same types and sharing."""
+    values: list[Any] = [value]
+    containers = set()
+    for each in values:
+        kind = type(each)
+        if kind is list or kind is dict:
+            if id(each) in containers or len(values) + len(each) > PLAIN_VALUES_MAX:
+                return None
+            if kind is dict and not all(map(is_plain_text, each)):
+                return None
+            containers.add(id(each))
+            values.extend(each.values() if kind is dict else each)
+        elif not (
+            (kind is int and abs(each) < 2**53)
+            or (kind is float and math.isfinite(each))
+            or kind is bool
+            or each is None
+            or is_plain_text(each)
+        ):
+            return None
+    text = json.dumps(value)
+    return text if len(text) <= INLINE_BYTES_MAX else None
+
+
+def is_plain_text(value: object) -> bool:
+    """JSON would join two lone surrogates into one character."""
+    if type(value) is not str or len(value) > INLINE_BYTES_MAX:
+        return False
+    return value.isascii() or re.search("[\ud800-\udfff]", value) is None
+
+
+def sync_directory(path: str) -> None:
+    descriptor = os.open(path, os.O_RDONLY)
+    try:
+        os.fsync(descriptor)
+    finally:
+        os.close(descriptor)
+
+
+class Store:
+    def __init__(self, output: str) -> None:
+        self.folder = os.path.join(output, FOLDER)
+
+    def write(self, content: bytes) -> str:
+        """Returns the file's name once the file is durable, so that a record may name it."""
+        name = name_of(content)
+        path = os.path.join(self.folder, name)
+        if not self.holds(path, content):
+            temporary = f"{path}.{os.urandom(8).hex()}.tmp"
+            try:
+                with open(temporary, "xb") as file:
+                    file.write(content)
+                    file.flush()
+                    os.fsync(file.fileno())
+                os.replace(temporary, path)
+            except BaseException:
+                with contextlib.suppress(OSError):
+                    os.unlink(temporary)
+                raise
+        sync_directory(self.folder)
+        return name
+
+    @staticmethod
+    def holds(path: str, content: bytes) -> bool:
+        with contextlib.suppress(FileNotFoundError), open(path, "rb") as file:
+            return file.read() == content
+        return False
+
+    def read(self, name: str) -> bytes:
+        path = os.path.join(self.folder, os.path.basename(name))
+        for pause in VISIBILITY_PAUSES_SECONDS:
+            time.sleep(pause)
+            try:
+                with open(path, "rb") as file:
+                    content = file.read()
+            except FileNotFoundError:
+                # Opening the folder makes an NFS client forget that the name was absent.
+                os.close(os.open(self.folder, os.O_RDONLY))
+                continue
+            if name_of(content) != name:
+                raise FlockstepError("E_RECORD", f"{path} is damaged")
+            return content
+        raise FlockstepError("E_RECORD", f"{path} is missing")
+
+    def pack(self, value: object) -> str:
+        """The value's pickle in base64, or `@` and the name of its file."""
+        content = dumps(value)
+        if len(content) > INLINE_BYTES_MAX:
+            return "@" + self.write(content)
+        return base64.b64encode(content).decode()
+
+    def unpack(self, text: str) -> Any:
+        return pickle.loads(self.read(text[1:]) if text[0] == "@" else base64.b64decode(text))
+
+
+def name_of(content: bytes) -> str:
+    return hashlib.sha256(content).hexdigest()[:32]

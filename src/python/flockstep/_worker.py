@@ -1,0 +1,160 @@
+"""The command of an executor's job: `python _worker.py DIR --flockstep-resident FUNCTION ARGS`.
+
+With all these words it makes one call. The worker host leaves out the last two, and sends them
+for one call after another (workers/command/resident-starter.ts).
+"""
+from __future__ import annotations
+
+import contextlib
+import faulthandler
+import importlib.util
+import json
+import os
+import resource
+import stat
+import sys
+import traceback
+import urllib.parse
+from collections.abc import Iterable, Iterator
+from typing import Any
+
+if __name__ == "__main__":
+    # The folder above the package stays out of the path, where it could hide Python's own modules.
+    FOLDER = os.path.dirname(os.path.realpath(__file__))
+    sys.path[:] = [each for each in sys.path if each != FOLDER]
+    SPEC = importlib.util.spec_from_file_location("flockstep", f"{FOLDER}/__init__.py")
+    assert SPEC is not None and SPEC.loader is not None
+    sys.modules["flockstep"] = importlib.util.module_from_spec(SPEC)
+    SPEC.loader.exec_module(sys.modules["flockstep"])
+
+from flockstep import _outcome
+from flockstep._loading import InitializerFailed, Loader, Outdated
+from flockstep._store import Store
+
+CHANNEL = 3
+# The exit statuses of a call, as cli/executor/outcomes.ts reads them.
+RETURNED, RAISED, HOST_FAILED = 0, 1, 69
+NAMED_FILES_MAX = 8
+
+
+def file_stamps(values: Iterable[object]) -> dict[str, str]:
+    """The size and time of the regular files that these arguments name."""
+    stamps: dict[str, str] = {}
+    for value in values:
+        if isinstance(value, (str, os.PathLike)) and len(stamps) < NAMED_FILES_MAX:
+            with contextlib.suppress(OSError, ValueError):
+                status = os.stat(value)
+                if stat.S_ISREG(status.st_mode):
+                    path = os.path.abspath(os.fsdecode(value))
+                    stamps[path] = f"{status.st_size} {status.st_mtime_ns}"
+    return stamps
+
+
+def flush_output() -> None:
+    for stream in (sys.stdout, sys.stderr):
+        with contextlib.suppress(Exception):
+            stream.flush()
+
+
+def processor_seconds() -> float:
+    usages = map(resource.getrusage, (resource.RUSAGE_SELF, resource.RUSAGE_CHILDREN))
+    return sum(usage.ru_utime + usage.ru_stime for usage in usages)
+
+
+class Worker:
+    def __init__(self, output: str, is_resident: bool) -> None:
+        self.store = Store(output)
+        self.loader = Loader(self.store, self.untimed)
+        self.replies = open(CHANNEL, "wb", closefd=False) if is_resident else None
+        self.pid = os.getpid()
+
+    def reply(self, line: str) -> None:
+        if self.replies is not None:
+            self.replies.write(line.encode() + b"\n")
+            self.replies.flush()
+
+    @contextlib.contextmanager
+    def untimed(self) -> Iterator[None]:
+        self.reply("preparing")
+        yield
+        self.reply("prepared")
+
+    def call(self, function: str, arguments: str) -> tuple[int, dict[str, object]]:
+        try:
+            loaded = self.loader.activate(function)
+            is_plain = arguments.startswith("[")
+            args, kwargs = (json.loads(arguments), {}) if is_plain else self.store.unpack(arguments)
+            named = file_stamps([*args, *kwargs.values()])
+            status, outcome = self.apply(loaded.function, args, kwargs)
+        except Outdated:
+            raise
+        except InitializerFailed as failure:
+            return HOST_FAILED, {**self.report(failure.__cause__ or failure), "initializer": True}
+        except Exception as error:
+            return HOST_FAILED, self.report(error)
+        # A file that the call has written is its output.
+        read = {path: stamp for path, stamp in file_stamps(named).items() if named[path] == stamp}
+        if read:
+            outcome["files"] = list(read.items())
+        if loaded.is_edited:
+            outcome["edited"] = True
+        return status, outcome
+
+    def apply(self, function: Any, args: Any, kwargs: Any) -> tuple[int, dict[str, object]]:
+        try:
+            value = function(*args, **kwargs)
+        except BaseException as error:
+            self.end_if_forked(error)
+            return RAISED, self.report(error)
+        self.end_if_forked(SystemExit())
+        try:
+            return RETURNED, _outcome.of_result(self.store, value)
+        except Exception as error:
+            return HOST_FAILED if isinstance(error, OSError) else RAISED, self.report(error)
+
+    def end_if_forked(self, error: BaseException) -> None:
+        """A child that leaves the function must neither answer nor take the next call."""
+        if os.getpid() == self.pid:
+            return
+        code = (error.code or 0) if isinstance(error, SystemExit) else None
+        if not isinstance(code, int):
+            traceback.print_exc()
+        flush_output()
+        os._exit(code if isinstance(code, int) else 1)
+
+    def report(self, error: BaseException) -> dict[str, object]:
+        frames = error.__traceback__.tb_next if error.__traceback__ else None
+        trace = "".join(traceback.format_exception(type(error), error, frames))
+        with contextlib.suppress(Exception):
+            sys.stderr.write(trace)
+        return _outcome.of_error(self.store, error, trace)
+
+    def serve(self) -> None:
+        os.set_inheritable(CHANNEL, False)
+        for line in open(CHANNEL, "rb", closefd=False):
+            words, variables = json.loads(line)
+            os.environ.update(variables)
+            before = processor_seconds()
+            try:
+                status, outcome = self.call(*words)
+            except Outdated:
+                return self.reply("outdated")
+            flush_output()
+            used_ms = round(1000 * (processor_seconds() - before))
+            self.reply(f"returned {status} {used_ms} {json.dumps(outcome)}")
+
+
+def main(output: str, _marker: str, *words: str) -> int:
+    faulthandler.enable()
+    sys.stdout.reconfigure(line_buffering=True)  # type: ignore[attr-defined]
+    worker = Worker(urllib.parse.unquote(output), is_resident=not words)
+    if not words:
+        worker.serve()
+        return 0
+    status, outcome = worker.call(*words)
+    print("\n" + json.dumps(outcome))
+    return status
+
+
+if __name__ == "__main__":
+    sys.exit(main(*sys.argv[1:]))
