@@ -92,10 +92,11 @@ const keptText = (base64: string, isCut: boolean): ReturnType<typeof textOrBase6
 const pick = <K extends keyof AttemptResult>(
   attempt: Partial<Pick<AttemptResult, K>> | undefined,
   keys: readonly K[],
-): Pick<AttemptResult, K> =>
-  Object.fromEntries(
-    keys.flatMap((key) => (attempt?.[key] === undefined ? [] : [[key, attempt[key]]])),
-  ) as Pick<AttemptResult, K>;
+): Pick<AttemptResult, K> => {
+  const picked: Partial<Pick<AttemptResult, K>> = {};
+  for (const key of keys) if (attempt?.[key] !== undefined) picked[key] = attempt[key];
+  return picked as Pick<AttemptResult, K>;
+};
 
 /**
  * The keys of `attemptDetails` in schemas/shared.json, which an attempt and its result have alike.

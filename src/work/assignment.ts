@@ -23,22 +23,27 @@ export const assignmentBuilder = (
   return (lease, { path, out }) => {
     const scratch = pool.scratch?.() ?? null;
     const input = workload.inputOf?.(lease, path) ?? path;
-    const places = { path: input, out: workload.outOf(lease, out), scratch };
-    const values = { ...lease, ...places, id: contentOf(lease), inherited: options.inherited };
+    const values = {
+      path: input,
+      out: workload.outOf(lease, out),
+      scratch,
+      id: contentOf(lease),
+      inherited: options.inherited,
+      ...lease,
+    };
     const needs = options.needs?.of(lease.parameters ?? []);
     const expansion = needs !== undefined && 'refusal' in needs ? needs : expand(values);
     if ('refusal' in expansion) return expansion;
     const directory = corpus.spool?.(lease.item, lease.token);
     const { memoryBytes, timeoutMs } = limitsOf(lease, options);
+    const environment = commandEnvironment(values, lease.token);
+    environment['FLOCKSTEP_ATTEMPT'] = String(attemptNumber(lease));
     return {
       item: lease.item,
       token: lease.token,
       name: lease.name,
       argv: expansion.argv,
-      environment: {
-        ...commandEnvironment(values, lease.token),
-        FLOCKSTEP_ATTEMPT: String(attemptNumber(lease)),
-      },
+      environment,
       ...(admission && { cpus: admission.needsOf(lease).cpus }),
       timeoutMs,
       ...(memoryBytes > 0 && { reservedBytes: memoryBytes }),

@@ -42,6 +42,7 @@ import {
   type GateEvent,
   type Hold,
 } from './rules/gate.ts';
+import { merged } from '../records/merged.ts';
 
 /**
  * The batching delay while all workers are busy, so that commands that end together share a
@@ -584,7 +585,7 @@ export class Work {
       const ended = judged === undefined ? result : await judged;
       this.context.attempts?.commandEnded(assignment, ended);
       await this.context.workload.submit(lease, ended, async () => {
-        const whole = looked === undefined ? ended : { ...ended, versions: await looked };
+        const whole = looked === undefined ? ended : merged(ended, { versions: await looked });
         await this.outcome.finish(lease, whole);
       });
     };

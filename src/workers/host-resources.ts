@@ -28,6 +28,7 @@ import {
 } from './setup-shell.ts';
 import { threadVariables } from './thread-variables.ts';
 import type { CommandSource } from '../command/template.ts';
+import { merged } from '../records/merged.ts';
 
 /** Interval of the checks whether another master has freed devices or finished `--setup`. */
 const POLL_MS = 250;
@@ -324,12 +325,11 @@ export class HostResources {
     const scratch = assignment.environment['FLOCKSTEP_SCRATCH'];
     if (this.usesScratch && scratch !== undefined)
       this.scratches.set(leaseKey(assignment), scratch);
-    const environment = {
-      ...assignment.environment,
+    const environment = merged(assignment.environment, {
       ...this.environmentOf(worker),
       ...this.lendDevices(assignment),
-    };
-    return this.withProcessors(worker, { ...assignment, environment });
+    });
+    return this.withProcessors(worker, merged(assignment, { environment }));
   }
 
   private withProcessors(worker: number, assignment: Assignment): Assignment {

@@ -18,6 +18,7 @@ import type { Transaction } from '../../records/generated/transaction.ts';
 import { inputOf } from '../../records/items/item-input.ts';
 import type { Interruption, OperationOf, ItemState } from '../../records/items/item.ts';
 import { isFaultInjected } from '../../records/fault-points.ts';
+import { merged } from '../../records/merged.ts';
 
 export type Refusal =
   /** The item was never added. */
@@ -130,14 +131,13 @@ const withoutDelay = (item: ItemState): ItemState => {
 export const claimItem = (item: ItemState, token: number, actor: Actor, round?: number): Step => {
   if (item.phase !== 'pending') return 'not-pending';
   if (token !== nextToken(item)) return 'wrong-token';
-  return {
-    ...withoutDelay(item),
+  return merged(withoutDelay(item), {
     phase: 'leased',
     grants: token,
     attempts: item.attempts + 1,
     owner: actor.incarnation,
     ...(round === undefined ? {} : { round }),
-  };
+  });
 };
 
 /** Returns null if `actor` holds the lease under `token`, and otherwise the refusal. */
@@ -165,13 +165,13 @@ export const commitItem = (
   { token, record, sealed }: Pick<OperationOf<'commit'>, 'token' | 'record' | 'sealed'>,
   actor: Actor,
 ): Step =>
-  refuseHolder(item, token, actor) ?? {
-    ...item,
+  refuseHolder(item, token, actor) ??
+  merged(item, {
     phase: 'committing',
     record,
     reason: '',
     ...(sealed === undefined ? {} : { sealed }),
-  };
+  });
 
 /**
  * The owner may finish, and so may any member once the owner has left the view, because publication

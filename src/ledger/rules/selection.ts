@@ -14,6 +14,7 @@ import type { ItemState, OperationOf, Parameters } from '../../records/items/ite
 import { PLACE, valuesOf } from '../../records/items/values.ts';
 import { positionOf } from './order.ts';
 import { editedFor, type Verdicts } from './versions.ts';
+import { merged } from '../../records/merged.ts';
 
 export const isSelected = (item: Pick<ItemState, 'selection'>, selection: number): boolean =>
   (item.selection ?? 0) >= selection;
@@ -29,7 +30,7 @@ export const isEarlierResult = (item: ItemState, selection: number): boolean =>
   hasResult(item) && !isSelected(item, selection);
 
 export const inSelection = (item: ItemState, selection: number): ItemState =>
-  selection === 0 ? item : { ...item, selection };
+  selection === 0 ? item : merged(item, { selection });
 
 export const selectItem = (
   item: ItemState,

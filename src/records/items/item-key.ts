@@ -5,19 +5,19 @@
  * found from the content alone. A twin has the same content and another identity (item-input.ts),
  * and its key is a digest of both.
  */
-import { createHash, hash } from 'node:crypto';
+import { hash } from 'node:crypto';
 
 export const NAME_DIGEST_BYTES = 16;
 
 export const twinKey = (name: string, content: string): string =>
-  createHash('sha256').update(`flockstep-twin-v1\0${content}\0${name}`).digest('hex');
+  hash('sha256', `flockstep-twin-v1\0${content}\0${name}`);
 
 /**
  * The content digest of an item that is a directory. Programs write into the directory, so only its
  * name counts.
  */
 export const directoryContent = (name: string): string =>
-  createHash('sha256').update(`flockstep-input-directory-v1\0${name}`).digest('hex');
+  hash('sha256', `flockstep-input-directory-v1\0${name}`);
 
 const unhashedSuffix = (identity: string): string =>
   hash('sha256', `flockstep-unhashed-v1\0${identity}`).slice(0, 24);

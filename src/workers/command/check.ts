@@ -145,7 +145,7 @@ export const startChecker = (
     bytes <= Math.min(limits.textBytesMax, limits.totalBytesMax);
   return ({ argv, environment }) => {
     // The strings are measured exactly only if the cheap upper bound exceeds a limit.
-    const added = bytesAtMost(argv) + bytesAtMost(Object.entries(environment).flat());
+    const added = bytesAtMost(argv.concat(Object.keys(environment), Object.values(environment)));
     if (isSurelyFine(inheritedBytes + added)) return '';
     const why = whyTooLong(argv, { ...inherited, ...environment }, limits);
     return why === '' ? '' : `E2BIG (the command has grown too long for this item: ${why})`;

@@ -102,6 +102,7 @@ export class CommandOutput {
   }
 
   private keep(stream: StreamName, chunk: Buffer): Promise<void> | null {
+    if (chunk.length === 0) return null;
     const state = this.streams[stream];
     const part = chunk.subarray(0, STDOUT_KEPT_BYTES - state.keptBytes);
     if (part.length > 0) state.kept.push(part);
@@ -187,13 +188,21 @@ export class CommandOutput {
       const data = last ? limit : limit.subarray(0, wholeCharacters(limit) || limit.length);
       start += data.length;
       const { item, token, worker, log } = this.options;
-      const common = { schema: 'flockstep-log-v1', kind: 'output', item, token, worker } as const;
-      log(
-        // A NUL takes six characters in JSON, and a sparse file has many.
-        isUtf8(data) && !data.includes(0)
-          ? { ...common, stream, at, text: data.toString('utf8') }
-          : { ...common, stream, at, base64: data.toString('base64') },
-      );
+      // A NUL takes six characters in JSON, and a sparse file has many.
+      const isText = isUtf8(data) && !data.includes(0);
+      const content = isText
+        ? { text: data.toString('utf8') }
+        : { base64: data.toString('base64') };
+      log({
+        schema: 'flockstep-log-v1',
+        kind: 'output',
+        item,
+        token,
+        worker,
+        stream,
+        at,
+        ...content,
+      });
     }
   }
 }
