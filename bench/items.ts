@@ -1,5 +1,5 @@
 /**
- * What an item costs beside its command: `flockstep run`, `xargs` and GNU parallel on the same files, in
+ * What an item costs beside its command: `flockstep run`, `xargs` and other tools on the same files, in
  * turn. The start and the end of a run would hide it, so they are taken off: a run of few items shows them.
  *
  * Syncs, files and requests are counted in runs of their own, since counting slows a run.
@@ -8,6 +8,7 @@ import { spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import { openCountingMount } from './counting-mount.ts';
 import { environment, FLOCKSTEP } from './product.ts';
 
@@ -54,6 +55,10 @@ interface Contestant {
   readonly name: string;
   /** Runs the command on each file of `input`; `output` is empty. */
   readonly words: (input: string, output: string, command: readonly string[]) => readonly string[];
+  /** '' or why it cannot run here. */
+  readonly refusal?: () => string;
+  /** It passes its results through sockets, so syncs and requests to the file system are not counted. */
+  readonly usesSockets?: boolean;
 }
 
 const listOf = (input: string): string => `${input}.list`;
@@ -72,6 +77,30 @@ const parallel = (jobs: number): Contestant => ({
     ...['parallel', '--will-cite', '-0', '-q', '-a', listOf(input), `-j${jobs}`],
     ...command,
   ],
+  refusal: () => refusal('parallel', ['--version'], 'GNU parallel'),
+});
+
+const PEER_COMMANDS = fileURLToPath(new URL('../../bench/peer-commands.py', import.meta.url));
+
+/**
+ * The arguments of `unshare` that run Python in a network with only a loopback interface, because
+ * TaskVine listens on all interfaces. No process outlives that Python.
+ */
+const ISOLATED_PYTHON = [
+  ...['--map-root-user', '--net', '--pid', '--kill-child', '--mount-proc'],
+  ...['sh', '-c', 'ip link set lo up && python3 "$@"', 'sh'],
+];
+
+const pythonPeer = (tool: string, module: string): Contestant => ({
+  name: `${tool}, 2 workers`,
+  words: (input, output, command) => [
+    ...['unshare', ...ISOLATED_PYTHON, PEER_COMMANDS, tool, '2', listOf(input), output],
+    ...command,
+  ],
+  refusal: () =>
+    refusal('python3', ['-c', `import ${module}`]) ||
+    refusal('unshare', [...ISOLATED_PYTHON, '--version']),
+  usesSockets: true,
 });
 
 const flockstep = (masters: number, workers: number): Contestant => ({
@@ -83,7 +112,12 @@ const flockstep = (masters: number, workers: number): Contestant => ({
 });
 
 const SHORT = [xargs(2), parallel(2), flockstep(1, 2)];
-const ALL = [...SHORT, flockstep(2, 1), xargs(4), parallel(4), flockstep(4, 1)];
+const PEERS = [
+  pythonPeer('TaskVine', 'ndcctools.taskvine'),
+  pythonPeer('Dask', 'distributed'),
+  pythonPeer('Parsl', 'parsl'),
+];
+const ALL = [...SHORT, flockstep(2, 1), ...PEERS, xargs(4), parallel(4), flockstep(4, 1)];
 
 const median = (values: readonly number[]): number =>
   values.toSorted((a, b) => a - b)[values.length >> 1] ?? Number.NaN;
@@ -185,16 +219,18 @@ const countRequests = async (
   ground: Ground,
   contestants: readonly Contestant[],
   items: number,
-): Promise<number[] | string> => {
+): Promise<(number | null)[] | string> => {
   const mount = await openCountingMount(ground.files, join(ground.scratch, 'mount'));
   if (typeof mount === 'string') return mount;
   try {
     return contestants.map((contestant) =>
-      forItem(items, (some) => {
-        const before = mount.count();
-        run({ ...ground, seen: mount.point }, contestant, some);
-        return mount.count() - before;
-      }),
+      contestant.usesSockets === true
+        ? null
+        : forItem(items, (some) => {
+            const before = mount.count();
+            run({ ...ground, seen: mount.point }, contestant, some);
+            return mount.count() - before;
+          }),
     );
   } finally {
     await mount.close();
@@ -253,16 +289,17 @@ const takeTurns = (
 const refusal = (program: string, words: readonly string[], sign = ''): string => {
   const { error, status, stdout, stderr } = spawnSync(program, words, { encoding: 'utf8' });
   if (error !== undefined) return `${program} is not installed`;
-  if (status !== 0) return `${program}: ${stderr.trim().split('\n')[0] ?? status}`;
+  if (status !== 0) return `${program}: ${stderr.trim().split('\n').at(-1) ?? status}`;
   return stdout.includes(sign) ? '' : `${program} is not ${sign}`;
 };
 
 export const benchItems = async (options: { short: boolean }): Promise<ItemsPart> => {
-  const noParallel = refusal('parallel', ['--version'], 'GNU parallel');
   const noTrace = refusal('strace', [...TRACE, '/dev/null', 'true']);
-  const contestants = (options.short ? SHORT : ALL).filter(
-    ({ name }) => noParallel === '' || !name.includes('parallel'),
-  );
+  const all = (options.short ? SHORT : ALL).map((each) => ({
+    ...each,
+    why: each.refusal?.() ?? '',
+  }));
+  const contestants = all.filter(({ why }) => why === '');
   const counts = COMMANDS.map(({ items, fewest }) => (options.short ? fewest : items));
   const counted = options.short ? (counts[0] ?? 0) : COUNTED;
   const scratch = mkdtempSync(join(tmpdir(), 'flockstep-bench-'));
@@ -280,7 +317,7 @@ export const benchItems = async (options: { short: boolean }): Promise<ItemsPart
         costs: costsOf({ few, many }, counts),
         fewSeconds: medianOf(few, 'seconds'),
         syncs:
-          noTrace === ''
+          noTrace === '' && contestant.usesSockets !== true
             ? forItem(counted, (items) => countSyncs(ground, contestant, items))
             : null,
         files: forItem(counts[0] ?? 0, (items) =>
@@ -290,7 +327,7 @@ export const benchItems = async (options: { short: boolean }): Promise<ItemsPart
       };
     });
     const skipped = [
-      ...(noParallel === '' ? [] : [`\`parallel\`: ${noParallel}`]),
+      ...all.filter(({ why }) => why !== '').map(({ name, why }) => `${name}: ${why}`),
       ...(noTrace === '' ? [] : [`syncs: ${noTrace}`]),
       ...(typeof requests === 'string' ? [`requests: ${requests}`] : []),
     ];

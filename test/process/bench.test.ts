@@ -23,7 +23,7 @@ test('the shortest benchmark of items has a figure in every cell, or names what 
   assert.deepEqual(
     rows.map(({ runBy }) => runBy),
     ['`xargs -P2`', '`parallel -j2`', 'flockstep, 1 × 2'].filter(
-      (name) => !name.includes('parallel') || !isSkipped('`parallel`'),
+      (name) => !name.includes('parallel') || !isSkipped(name),
     ),
   );
   for (const { runBy, costs, fewSeconds, files, ...counted } of rows) {
