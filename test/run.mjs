@@ -37,6 +37,11 @@ const { SETS, laneOf, readTimes, setOf, testFiles } = await import('../dist/test
 const words = process.argv.slice(2);
 if (words.includes('--measure')) process.env.FLOCKSTEP_TEST_MEASURE = '1';
 if (words.includes('--update-golden')) process.env.FLOCKSTEP_TEST_UPDATE_GOLDEN = '1';
+// Extra certificates cost each start of Node a tenth of a second, and only npm needs them.
+if (process.env.NODE_EXTRA_CA_CERTS !== undefined) {
+  process.env.FLOCKSTEP_TEST_CERTIFICATES = process.env.NODE_EXTRA_CA_CERTS;
+  delete process.env.NODE_EXTRA_CA_CERTS;
+}
 const ownOptions = ['--measure', '--update-golden'];
 const options = words.filter((word) => word.startsWith('-') && !ownOptions.includes(word));
 const names = words.filter((word) => !word.startsWith('-'));

@@ -21,6 +21,9 @@ interface Case {
 /** A sample of one is the crash after the end of the job. */
 const AT_THE_END = ['--sample', '1'];
 
+/** Only a few crashes may expose a bug. A sample tries each kind of call early, and so finds them sooner. */
+const EVERY_CRASH = ['--sample', 'Infinity'];
+
 const CASES: readonly Case[] = [
   { fault: 'no-data-sync', job: 'one', loss: 'power', noticed: /is damaged|run again/ },
   { fault: 'no-name-sync', job: 'one', loss: 'power', noticed: /visible result and was run/ },
@@ -82,9 +85,8 @@ const CASES: readonly Case[] = [
 ];
 
 describe('the crash sweep', { skip: !isTraceable() && 'strace traces nothing here' }, () => {
-  for (const { fault, job, loss, more = [], noticed } of CASES)
+  for (const { fault, job, loss, more = EVERY_CRASH, noticed } of CASES)
     it(`finds ${fault}`, () => {
-      // Every crash point is tried, because only a few may expose the bug.
       const args = ['--job', job, '--loss', loss, '--until-failure', ...more];
       const { status, stdout, stderr } = spawnSync(
         process.execPath,

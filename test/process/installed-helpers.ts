@@ -11,6 +11,7 @@ const FOREIGN = /^(NODE_TEST_CONTEXT|INIT_CWD|npm_(package|lifecycle|command|con
 const environment = Object.fromEntries(
   Object.entries(process.env).filter(([name]) => !FOREIGN.test(name)),
 );
+environment['NODE_EXTRA_CA_CERTS'] ??= process.env['FLOCKSTEP_TEST_CERTIFICATES'];
 
 export const run = (cwd: string, program: string, ...words: string[]): string => {
   const said = spawnSync(program, words, { cwd, encoding: 'utf8', env: environment });
