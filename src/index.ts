@@ -21,6 +21,19 @@ export {
   type QualificationHostOptions,
 } from './api/host.ts';
 export { join, type JoinOptions } from './api/join.ts';
+export { openJob } from './api/job/open.ts';
+export { submit } from './api/job/submit.ts';
+export type {
+  EndedResult,
+  FollowOptions,
+  Job,
+  JobEnd,
+  JobInputs,
+  OpenJobOptions,
+  SubmitOptions,
+} from './api/job/types.ts';
+export type { Status as JobStatus } from './records/generated/status.ts';
+export type { Steering as RequestOutcome } from './records/generated/steering.ts';
 export { readResults } from './api/results.ts';
 export type { ResultsOptions, ItemResult, ResultField } from './job/results/item-result.ts';
 export {
