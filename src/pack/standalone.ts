@@ -5,104 +5,11 @@
  *   npm run pack:standalone [-- DIRECTORY]
  */
 import { execFileSync } from 'node:child_process';
-import {
-  chmodSync,
-  cpSync,
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  renameSync,
-  rmSync,
-  writeFileSync,
-} from 'node:fs';
-import { tmpdir } from 'node:os';
-import { basename, join, relative, resolve } from 'node:path';
-import { requirementsOf, type Requirements } from './binaries.ts';
-import { standaloneLauncher } from './launcher.ts';
+import { join } from 'node:path';
+import { addRuntime, MANIFEST } from './runtime.ts';
+import { runPacker } from './packer.ts';
 
-const PROJECT = resolve(import.meta.dirname, '../../..');
-const ADDON = 'node_modules/fs-ext/build/Release/fs_ext.node';
-
-/** Places in the archive's folder. Node is not in `bin`, where it would hide the user's own. */
-const NODE = 'libexec/node';
-const PACKAGE = 'lib/flockstep';
-
-/** The compiler's run-time libraries, which every distribution provides. */
-const SYSTEM_LIBRARY = /^lib(stdc\+\+|gcc_s|atomic)\.so/;
-
-const npm = (...args: string[]): string =>
-  execFileSync('npm', args, { cwd: PROJECT, encoding: 'utf8', stdio: 'pipe' });
-
-const copy = (from: string, to: string): void =>
-  cpSync(from, to, { recursive: true, dereference: true });
-
-const checkedRequirements = (): Requirements => {
-  try {
-    process.dlopen({ exports: {} }, join(PROJECT, ADDON));
-  } catch {
-    throw new Error('fs-ext is not compiled for this Node; run `npm rebuild fs-ext`');
-  }
-  const requirements = requirementsOf([process.execPath, join(PROJECT, ADDON)]);
-  const foreign = requirements.libraries.filter((name) => !SYSTEM_LIBRARY.test(name));
-  if (foreign.length > 0)
-    throw new Error(
-      `${process.execPath} needs ${foreign.join(', ')}; ` +
-        'use an official build of Node, which includes its libraries',
-    );
-  return requirements;
-};
-
-/** The official builds keep the licence beside `bin`, and their system packages in `share/doc`. */
-const nodeLicence = (): string => {
-  const prefix = resolve(process.execPath, '../..');
-  const places = ['LICENSE', 'share/doc/nodejs/LICENSE', 'share/doc/node/LICENSE'];
-  const found = places.map((place) => join(prefix, place)).find((path) => existsSync(path));
-  if (found === undefined) throw new Error(`the licence of Node is not in ${prefix}`);
-  return found;
-};
-
-const addPackage = (folder: string): void => {
-  const [packed] = JSON.parse(npm('pack', '--dry-run', '--json', '--ignore-scripts')) as [
-    { files: { path: string }[] },
-  ];
-  for (const { path } of packed.files) copy(join(PROJECT, path), join(folder, PACKAGE, path));
-  copy(join(PROJECT, 'docs/flockstep.1'), join(folder, 'share/man/man1/flockstep.1'));
-  copy(
-    join(PROJECT, 'docs/examples/python/flockstep.py'),
-    join(folder, 'share/python/flockstep.py'),
-  );
-  copy(join(PROJECT, 'LICENSE'), join(folder, 'licenses/flockstep.txt'));
-};
-
-const addDependencies = (folder: string): void => {
-  const [, ...dependencies] = npm('ls', '--omit=dev', '--all', '--parseable').trim().split('\n');
-  for (const dependency of dependencies) {
-    copy(dependency, join(folder, PACKAGE, relative(PROJECT, dependency)));
-    const licence = readdirSync(dependency).find((name) => /^licen[cs]e/i.test(name));
-    if (licence === undefined) throw new Error(`${dependency} has no licence file`);
-    copy(join(dependency, licence), join(folder, 'licenses', `${basename(dependency)}.txt`));
-  }
-  // The other files of the addon's build hold paths of this machine.
-  rmSync(join(folder, PACKAGE, 'node_modules/fs-ext/build'), { recursive: true });
-  copy(join(PROJECT, ADDON), join(folder, PACKAGE, ADDON));
-};
-
-const addNode = (folder: string): void => {
-  copy(process.execPath, join(folder, NODE));
-  copy(nodeLicence(), join(folder, 'licenses/node.txt'));
-  const launcher = join(folder, 'bin/flockstep');
-  mkdirSync(join(folder, 'bin'));
-  writeFileSync(launcher, standaloneLauncher(NODE, `${PACKAGE}/dist/src/cli/main.js`));
-  chmodSync(launcher, 0o755);
-};
-
-const requirementsText = ({ glibc, glibcxx, libraries }: Requirements): string =>
-  `Node ${process.versions.node}; ` +
-  `runs on ${glibc === null ? 'the C library of this machine' : `glibc ${glibc} or newer`}` +
-  (libraries.length === 0 ? '' : `, with ${libraries.join(', ')}`) +
-  (glibcxx === null ? '' : ` (GLIBCXX_${glibcxx})`);
+const NAME = `flockstep-${MANIFEST.version}-linux-${process.arch}`;
 
 /** Every user can read the files, whatever the umask of the user who packs them. */
 const TAR_OPTIONS = [
@@ -113,34 +20,10 @@ const TAR_OPTIONS = [
   '--sort=name',
 ];
 
-const pack = (destination: string): void => {
-  const requirements = requirementsText(checkedRequirements());
-  const { version } = JSON.parse(readFileSync(join(PROJECT, 'package.json'), 'utf8')) as {
-    version: string;
-  };
-  const name = `flockstep-${version}-linux-${process.arch}`;
-  const archive = resolve(destination, `${name}.tar.gz`);
-  const partial = `${archive}.partial`;
-  mkdirSync(destination, { recursive: true });
-  const staging = mkdtempSync(join(tmpdir(), 'flockstep-pack-'));
-  try {
-    const folder = join(staging, name);
-    addPackage(folder);
-    addDependencies(folder);
-    addNode(folder);
-    writeFileSync(join(folder, 'REQUIREMENTS'), `${requirements}\n`);
-    execFileSync('tar', [...TAR_OPTIONS, '-czf', partial, '-C', staging, name], { stdio: 'pipe' });
-    renameSync(partial, archive);
-  } finally {
-    rmSync(staging, { recursive: true, force: true });
-    rmSync(partial, { force: true });
-  }
-  console.log(`${archive}\n${requirements}`);
-};
-
-try {
-  pack(process.argv[2] ?? '.');
-} catch (error) {
-  console.error(`pack:standalone: ${error instanceof Error ? error.message : String(error)}`);
-  process.exitCode = 1;
-}
+runPacker('pack:standalone', {
+  fileName: () => `${NAME}.tar.gz`,
+  write: (path, staging, requirements) => {
+    addRuntime(join(staging, NAME), requirements);
+    execFileSync('tar', [...TAR_OPTIONS, '-czf', path, '-C', staging, NAME], { stdio: 'pipe' });
+  },
+});

@@ -1,64 +1,24 @@
-/**
- * The standalone archive on a host without a toolchain. The host is imitated: in a mount namespace,
- * an empty file covers every Node, Python and compiler, an empty directory covers this checkout, and
- * the user is `nobody` with an empty environment and no network.
- */
+/** The standalone archive on an imitated host without Node, Python or a compiler. */
 import assert from 'node:assert/strict';
-import { execFileSync, spawnSync } from 'node:child_process';
+import { execFileSync } from 'node:child_process';
 import {
   chmodSync,
-  existsSync,
   mkdirSync,
   readdirSync,
   readFileSync,
-  realpathSync,
   statSync,
   symlinkSync,
   writeFileSync,
 } from 'node:fs';
 import { basename, join } from 'node:path';
 import { test } from 'node:test';
-import { newestVersion, requirementsOf } from '../../src/pack/binaries.ts';
+import { newestVersion } from '../../src/pack/binaries.ts';
 import { publishedResults, repository } from './targets/support.ts';
 import { temporaryDirectory } from '../support/fs.ts';
 import { deadLinksOfPackage } from '../support/links.ts';
+import { bareHost, whyNoBareHost } from './bare-host.ts';
 
-const TOOL = /^(node|nodejs|npm|make|cc|c\+\+|python.*|clang.*|(.*-)?(gcc|g\+\+)(-[0-9]+)?)$/;
-const SEARCH_PATH = ['/usr/local/bin', '/usr/bin', '/bin'];
-
-const tools = (): string[] => {
-  const paths = SEARCH_PATH.filter((folder) => existsSync(folder)).flatMap((folder) =>
-    readdirSync(folder)
-      .filter((name) => TOOL.test(name))
-      .map((name) => join(folder, name)),
-  );
-  const files = [process.execPath, ...paths].filter((path) => existsSync(path));
-  return [...new Set(files.map((path) => realpathSync(path)))].filter((path) =>
-    statSync(path).isFile(),
-  );
-};
-
-const HIDE = `
-  while [ "$1" != -- ]; do mount --bind /dev/null "$1" || exit 99; shift; done
-  mount -t tmpfs none "$2" || exit 99
-  shift 2
-  exec setpriv --reuid=65534 --regid=65534 --clear-groups env -i "$@"`;
-
-const onBareHost = (cwd: string, ...command: string[]) =>
-  spawnSync(
-    'unshare',
-    ['--mount', '--net', 'sh', '-c', HIDE, 'sh', ...tools(), '--', repository, ...command],
-    { cwd, encoding: 'utf8', timeout: 120_000, killSignal: 'SIGKILL' },
-  );
-
-const whySkipped = (): string | false => {
-  if (spawnSync('unshare', ['--mount', '--net', 'setpriv', '--reuid=65534', 'true']).status !== 0)
-    return 'needs root, and unshare and setpriv (Debian package util-linux)';
-  const { libraries } = requirementsOf([process.execPath]);
-  return libraries.some((name) => /^lib(node|uv)\./.test(name))
-    ? 'needs a Node that includes its libraries, as the official builds do'
-    : false;
-};
+const onBareHost = bareHost({ hasPython: false });
 
 test('symbol versions are compared by their numbers', () => {
   const text = 'Name: GLIBC_2.9 Name: GLIBC_2.28 Name: GLIBC_2.3.4 Name: GLIBCXX_3.4.21';
@@ -67,7 +27,7 @@ test('symbol versions are compared by their numbers', () => {
   assert.equal(newestVersion(text, 'CXXABI'), null);
 });
 
-test('the standalone archive', { skip: whySkipped() }, async (context) => {
+test('the standalone archive', { skip: whyNoBareHost() }, async (context) => {
   const root = temporaryDirectory(context);
   chmodSync(root, 0o777);
   const packer = join(repository, 'dist/src/pack/standalone.js');

@@ -22,6 +22,7 @@ const PACKAGES: Readonly<Record<string, readonly string[]>> = {
   inputs: ['chokidar', 'fflate', 'picomatch', 'saxen'],
   calls: ['ajv/dist/2020.js'],
   report: ['uplot'],
+  pack: ['fflate'],
   cli: ['commander', 'chokidar', 'papaparse'],
 };
 

@@ -1,0 +1,34 @@
+/** Builds the wheel and installs it, without a network. */
+import { execFileSync, spawnSync } from 'node:child_process';
+import { join } from 'node:path';
+import { repository } from './targets/support.ts';
+
+/** The distribution's Python, which every user can run. */
+export const PYTHON = '/usr/bin/python3';
+
+export const whyNoWheel = (): string | false =>
+  spawnSync(PYTHON, ['-c', 'import cloudpickle, ensurepip']).status !== 0 &&
+  'needs the Debian packages python3-venv and python3-cloudpickle';
+
+/** Returns the path of the wheel. */
+export const buildWheel = (directory: string): string => {
+  const packer = join(repository, 'dist/src/pack/wheel.js');
+  const said = execFileSync(process.execPath, [packer, directory], { encoding: 'utf8' });
+  return said.split('\n')[0] ?? '';
+};
+
+/** The new environment gets a copy of the distribution's cloudpickle, and no other package. */
+const INSTALL = `
+  ${PYTHON} -m venv "$2"
+  cp -r "$(${PYTHON} -c 'import cloudpickle; print(*cloudpickle.__path__)')"* "$2"/lib/*/site-packages
+  "$2/bin/pip" install --quiet --no-index --no-cache-dir --disable-pip-version-check "$1"`;
+
+/** The command that makes the virtual environment `venv`, and installs the wheel there. */
+export const installCommand = (wheel: string, venv: string): [string, ...string[]] => [
+  'sh',
+  '-ec',
+  INSTALL,
+  'sh',
+  wheel,
+  venv,
+];
