@@ -6,9 +6,11 @@ import type { RealDirectory } from '../fs/directory.ts';
 import { openCoordinationForReading } from '../fs/open.ts';
 import type { OpenItem } from '../inputs/preview.ts';
 import type { ResultsPlace } from '../job/locate.ts';
-import { findJob, portsOf, type JobReader, type JobReaderOptions } from '../job/open.ts';
+import { findJob, portsOf, type JobReader } from '../job/open.ts';
 import type { ItemResult } from '../job/results/item-result.ts';
-import { inOrder, jobOfResults, listResults, type ListOptions } from '../job/results/results.ts';
+import type { ListOptions } from '../job/results/job-listing.ts';
+import { listingOf, statusesOf, type Listing } from '../job/results/listing.ts';
+import { jobOfResults, readListing } from '../job/results/results.ts';
 import { resultOf } from '../job/results/rows.ts';
 import { lastSelection } from '../ledger/selection/selections.ts';
 import type { LedgerCounts } from '../records/items/item.ts';
@@ -30,6 +32,32 @@ export const identityOf = ({ name, origin }: Pick<OpenItem, 'name' | 'origin'>):
 
 export interface QueuedItem extends OpenItem {
   readonly isCancelled: boolean;
+}
+
+function* withQueued(
+  stored: Iterable<ItemResult>,
+  queued: readonly QueuedItem[],
+): Generator<ItemResult> {
+  const named = new Map<string, ItemResult | undefined>(
+    queued.map(({ item = '' }) => [item, undefined]),
+  );
+  for (const result of stored) {
+    if (named.has(result.item)) named.set(result.item, result);
+    // The submission sets aside the waiting items that it does not name.
+    else yield result.status === 'waiting' ? { ...result, current: false } : result;
+  }
+  for (const { item = '', isCancelled, name, origin = null, parameters = [] } of queued) {
+    const before = named.get(item);
+    named.delete(item);
+    yield {
+      ...resultOf(before?.item ?? '', { status: isCancelled ? 'failed' : 'waiting', path: null }),
+      ...(before === undefined ? {} : { content: before.content }),
+      name,
+      origin,
+      parameters: before?.parameters ?? parameters,
+      reason: isCancelled ? CANCELLED : '',
+    };
+  }
 }
 
 export class QueuedJob {
@@ -132,30 +160,15 @@ export class QueuedJob {
   }
 
   /** An item that the ledger lacks has the key ''. */
-  async results(options: ListOptions, job = this.job): Promise<ItemResult[]> {
-    const stored = job === null ? [] : await listResults({ ...options, unfinished: true }, job);
-    const others = new Map(stored.map((result) => [result.item, result]));
-    const queued = (await this.items()).map(({ item = '', isCancelled, ...input }): ItemResult => {
-      const before = others.get(item);
-      others.delete(item);
-      const { name, origin = null, parameters = [] } = input;
-      return {
-        ...resultOf(before?.item ?? '', { status: isCancelled ? 'failed' : 'waiting', path: null }),
-        ...(options.fields === true ? { fields: [] } : {}),
-        ...(before === undefined ? {} : { content: before.content }),
-        name,
-        origin,
-        parameters: before?.parameters ?? parameters,
-        reason: isCancelled ? CANCELLED : '',
-      };
-    });
-    // The submission sets aside the waiting items that it does not name.
-    const rest = [...others.values()].map((result) =>
-      result.status === 'waiting' ? { ...result, current: false } : result,
-    );
-    return inOrder([...rest, ...queued]).filter(
-      ({ status }) => options.unfinished === true || status === 'done' || status === 'failed',
-    );
+  async listing(options: ListOptions, job = this.job): Promise<Listing> {
+    const stored = job === null ? null : await readListing({ ...options, unfinished: true }, job);
+    const rows = withQueued(stored?.rows() ?? [], await this.items());
+    return listingOf(rows, { ...options, areMarked: true });
+  }
+
+  /** The rows of `listing`, all at once. */
+  async results(options: ListOptions): Promise<ItemResult[]> {
+    return [...(await this.listing(options)).rows(statusesOf(options))];
   }
 }
 
@@ -163,20 +176,17 @@ export interface OpenedResults {
   /** Null if there is no ledger. */
   readonly job: JobReader | null;
   readonly queued: QueuedJob | null;
-  readonly list: (options: ListOptions) => Promise<ItemResult[]>;
+  readonly list: (options: ListOptions) => Promise<Listing>;
 }
 
-/** `jobOfResults` and `listResults` for a job that may be queued. */
-export const openResults = async (
-  place: ResultsPlace,
-  options?: JobReaderOptions,
-): Promise<OpenedResults> => {
+/** `jobOfResults` and `readListing` for a job that may be queued. */
+export const openResults = async (place: ResultsPlace): Promise<OpenedResults> => {
   const queued =
     place.dir === null ? null : await QueuedJob.open(openCoordinationForReading(place.dir));
-  const job = queued?.job === null ? null : await jobOfResults(place, options);
+  const job = queued?.job === null ? null : await jobOfResults(place);
   return {
     job,
     queued,
-    list: (wanted) => queued?.results(wanted, job) ?? listResults(wanted, job),
+    list: (wanted) => queued?.listing(wanted, job) ?? readListing(wanted, job),
   };
 };

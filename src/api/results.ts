@@ -3,7 +3,8 @@ import { dirname } from 'node:path';
 import { openResults } from '../allocations/queued-job.ts';
 import type { ItemResult, ResultsOptions } from '../job/results/item-result.ts';
 import { hasResults, placeOfResults } from '../job/locate.ts';
-import { listResults } from '../job/results/results.ts';
+import { statusesOf } from '../job/results/listing.ts';
+import { readListing } from '../job/results/results.ts';
 
 /**
  * Yields each item that has ended, once, with its newest result, in the order of the inputs. Throws
@@ -11,13 +12,14 @@ import { listResults } from '../job/results/results.ts';
  */
 export async function* readResults(options: ResultsOptions): AsyncGenerator<ItemResult> {
   const place = placeOfResults(undefined, options);
-  const results = await (await openResults(place)).list({ ...options, ...place });
-  yield* results;
+  const wanted = { ...options, ...place, ignoresStored: options.lastLines === false };
+  const listing = await (await openResults(place)).list(wanted);
+  yield* listing.rows(statusesOf(options));
   // Several jobs with records elsewhere may publish here, and the link names only the last of them.
   const isLinked =
     options.dir === undefined && place.dir !== null && dirname(place.dir) !== place.output;
   if (!isLinked || !hasResults(place.output)) return;
-  const listed = new Set(results.map(({ item }) => item));
-  const published = await listResults({ ...options, ...place, dir: null });
-  yield* published.filter(({ item }) => !listed.has(item));
+  const listed = new Set(Array.from(listing.rows(statusesOf(options)), ({ item }) => item));
+  for (const result of (await readListing({ ...wanted, dir: null })).rows())
+    if (!listed.has(result.item)) yield result;
 }

@@ -40,6 +40,7 @@ import { top } from './commands/top.ts';
 import { verify } from './commands/verify.ts';
 import { why } from './commands/why.ts';
 import { exactArguments, exactEnvironment } from '../fs/process/raw-bytes.ts';
+import { beginReadingLine } from './reading-line.ts';
 import { version } from './version.ts';
 
 type Perform = (parsed: Parsed) => Promise<number>;
@@ -94,6 +95,10 @@ const isFirstWithLine = ({ values, command }: Parsed): boolean => {
   return (values.rank ?? rank ?? 0) === 0;
 };
 
+/** A master shows its own progress. */
+const readsFromOutside = ({ command: { name }, values }: Parsed): boolean =>
+  values.quiet !== true && (values['dry-run'] === true || (name in COMMANDS && name !== 'agent'));
+
 const codeOf = async (words: readonly string[]): Promise<number> => {
   tolerateClosedPipes();
   try {
@@ -114,6 +119,7 @@ const codeOf = async (words: readonly string[]): Promise<number> => {
     const { parsed } = result;
     const unused = unusedOptions(parsed, mayBeDirectory);
     if (unused.length > 0 && isFirstWithLine(parsed)) for (const text of unused) printWarning(text);
+    if (readsFromOutside(parsed)) beginReadingLine();
     return await perform(parsed);
   } catch (error) {
     return reportFailure(error, commandNamed(words));

@@ -21,6 +21,7 @@ import { jsonText, wrap } from '../text/format.ts';
 import { printable } from '../words/words.ts';
 import { mostSevere } from './flags/exit-statuses.ts';
 import type { FlagValues } from './flags/flags.ts';
+import { endReadingLine, eraseReadingLine } from './reading-line.ts';
 
 const writeFailures = new Set<FlockstepError>();
 let hasStoredRequest = false;
@@ -52,6 +53,8 @@ export class DataStream {
     this.isUsed = true;
     return this.checked(() => {
       const stream = process[this.stream];
+      // The reader of a pipe may write to the same terminal.
+      if (stream instanceof Socket) endReadingLine();
       if (stream instanceof Socket)
         return new Promise((resolve, reject) => {
           stream.write(data, (error) => (error ? reject(error) : resolve()));
@@ -121,6 +124,8 @@ export const printJsonOrNoteFailure = (value: object): Promise<void> =>
 
 export const printMessage = (text: string | Uint8Array): Promise<void> =>
   new Promise((resolve) => {
+    if (typeof text === 'string' && text.endsWith('\n')) eraseReadingLine();
+    else endReadingLine();
     process.stderr.write(text, () => resolve());
   });
 
@@ -183,6 +188,7 @@ export const withWriteFailures = <T extends Ending>(report: T): T => {
 
 /** The last step of every command: closes standard output, prints the write failures, gives the status. */
 export const finishOutput = async (exitCode: number): Promise<number> => {
+  endReadingLine();
   await DATA.stdout.close().catch(noteWriteFailure);
   for (const failure of writeFailures) await printMessage(errorText(failure));
   const status = withWriteFailures({ exitCode, error: null }).exitCode;

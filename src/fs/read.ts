@@ -26,6 +26,7 @@ import {
   storeError,
 } from '../records/errors.ts';
 import type { FileReading } from '../ports/directory.ts';
+import { readingProgress } from '../ports/reading-progress.ts';
 
 // With O_NONBLOCK, a FIFO under the name cannot hang the master. Regular files ignore the flag,
 // except that a delegation held by another client causes EAGAIN, which openForReading handles.
@@ -172,7 +173,9 @@ const withOpenFile = (
     throw openError('open', path, error);
   }
   try {
-    return read(descriptor);
+    const bytes = read(descriptor);
+    readingProgress.listener?.onRead(path, bytes.length);
+    return bytes;
   } catch (error) {
     if (isAbsent(error)) return null;
     throw storeError('read', path, error);

@@ -14,7 +14,7 @@ import { withRetry } from '../ports/retry-policy.ts';
 import { FlockstepError } from '../records/errors.ts';
 import { layout } from '../records/layout.ts';
 import { JOB, type Job } from '../records/record-kinds.ts';
-import { readerContext } from './reader.ts';
+import { readerContext, type LedgerReaderOptions } from './reader.ts';
 import type { ShardState } from './rules/ledger.ts';
 import { lastSelection } from './selection/selections.ts';
 import { ShardFollower, type ItemChange, type ShardPosition } from './shard/follower.ts';
@@ -25,6 +25,14 @@ export interface FollowPosition {
   /** The digest of the job record, which no other job has. */
   readonly job: string;
   readonly shards: readonly ShardPosition[];
+}
+
+interface FollowOptions {
+  readonly from?: FollowPosition | undefined;
+  /** Of the done items, reports only those whose ending has one of these texts in a value. */
+  readonly mentioning?: readonly string[] | undefined;
+  /** Called for each transaction after the newest snapshots, shard by shard and in order. */
+  readonly applied?: LedgerReaderOptions['applied'];
 }
 
 /** A stale handle reads as an absent file, so a job must be absent several times to be removed. */
@@ -44,21 +52,21 @@ const findJobRecord = async (ports: LedgerPorts): Promise<Job | null> => {
 
 export class LedgerFollower {
   readonly #ports: LedgerPorts;
-  readonly #from: FollowPosition | undefined;
+  readonly #options: FollowOptions;
   #job: Job | null = null;
   #shards: readonly ShardFollower[] = [];
   /** The rest of a shard's changes, if the consumer has left a poll early. */
   #unreported: Generator<ItemChange, void> | null = null;
   #isListing = true;
 
-  constructor(ports: LedgerPorts, options: { readonly from?: FollowPosition | undefined } = {}) {
+  constructor(ports: LedgerPorts, options: FollowOptions = {}) {
     this.#ports = ports;
-    this.#from = options.from;
+    this.#options = options;
   }
 
   /** Moves when all changes of a shard have been consumed. Undefined until the job has a ledger. */
   get position(): FollowPosition | undefined {
-    if (this.#job === null) return this.#from;
+    if (this.#job === null) return this.#options.from;
     return { job: this.#job.digest, shards: this.#shards.map(({ position }) => position) };
   }
 
@@ -86,7 +94,13 @@ export class LedgerFollower {
   async *changes(): AsyncGenerator<ItemChange> {
     const job = await this.#identify();
     if (job === null) return;
-    if (this.#job === null) this.#open(job);
+    if (this.#job === null) {
+      const { directory } = this.#ports;
+      const list = (): string[] | null => directory.listFresh(layout.shard(job.epoch, 0));
+      // The job may have ended before it created its ledger.
+      if ((await withRetry(directory, list)) === null) return;
+      this.#open(job);
+    }
     try {
       yield* this.#report();
       const { selection, isIncomplete } = await lastSelection(this.#ports.directory, job.epoch);
@@ -105,11 +119,13 @@ export class LedgerFollower {
   }
 
   #open(job: Job): void {
-    const context = readerContext(job, this.#ports);
+    const { from, mentioning, applied } = this.#options;
+    const context = readerContext({ ...job, ...(applied && { applied }) }, this.#ports);
     this.#job = job;
     this.#shards = Array.from(
       { length: job.shards },
-      (_, shard) => new ShardFollower(context, shard, this.#from?.shards[shard]),
+      (_, shard) =>
+        new ShardFollower(context, shard, { position: from?.shards[shard], mentioning }),
     );
   }
 
@@ -128,7 +144,7 @@ export class LedgerFollower {
   }
 
   async #identify(): Promise<Job | null> {
-    const followed = this.#job?.digest ?? this.#from?.job;
+    const followed = this.#job?.digest ?? this.#options.from?.job;
     for (let look = 1; ; look++) {
       const job = await findJobRecord(this.#ports);
       if (followed === undefined || job?.digest === followed) return job;

@@ -59,6 +59,7 @@ export const layout = {
     `epochs/${epoch}/additions/${digest}.json`,
   /** Format 4: an empty directory that exists while the job is paused. */
   paused: (epoch: string): SharedPath => `epochs/${epoch}/paused`,
+  listing: (epoch: string): SharedPath => `epochs/${epoch}/derived/listing`,
   sources: (epoch: string): SharedPath => `epochs/${epoch}/sources`,
   sourcesRecord: (epoch: string, number: number): SharedPath =>
     `epochs/${epoch}/sources/${number}.json`,

@@ -1,7 +1,6 @@
 /** Converts the results of a job into the columns of its report. */
 import { itemWord } from '../words/words.ts';
 import type { ItemResult } from '../job/results/item-result.ts';
-import { fieldNamesOf } from '../job/results/fields.ts';
 import { causeOf } from './causes.ts';
 import type { AttemptColumns, Cause, ItemColumns, Parameter, ReportData } from './data.ts';
 
@@ -21,7 +20,8 @@ export interface JobFacts extends Pick<
   ReportData,
   'madeAt' | 'place' | 'state' | 'events' | 'commands' | 'machines' | 'proof' | 'coverage' | 'bugs'
 > {
-  readonly results: readonly ItemResult[];
+  /** They are read twice, and none is kept. */
+  readonly results: Iterable<ItemResult>;
   readonly attempts: readonly EarlierAttempt[];
 }
 
@@ -76,143 +76,184 @@ const outcomeOf = (result: ItemResult): string => {
 
 const nameOf = ({ name, item }: ItemResult): string => name ?? item.slice(0, 12);
 
-const logArguments = (results: readonly ItemResult[]): Record<number, string> => {
-  const words: Record<number, string> = {};
-  for (const [place, { name, item }] of results.entries()) {
-    const word = itemWord(name, item);
-    if (name !== null && word !== name) words[place] = word;
-  }
-  return words;
-};
-
 const shortLine = (line: string): string =>
   line.length > LINE_CHARACTERS ? `${line.slice(0, LINE_CHARACTERS)}…` : line;
 
-const linesOf = (results: readonly ItemResult[]): { lines: string[]; line: number[] } => {
-  const words = new StringTable();
-  const store = budgeted('');
-  const line = results.map(({ status, lastLine }) =>
-    status === 'failed' ? words.indexOf(lastLine) : store(words, shortLine(lastLine)),
-  );
-  return { lines: words.list, line };
-};
-
 const OTHERS = 'other causes';
 
-/** Most frequent first. */
-const causesOf = (results: readonly ItemResult[]): { causes: Cause[]; cause: number[] } => {
-  const found = new Map<string, number[]>();
-  for (const [index, result] of results.entries()) {
-    if (result.status !== 'failed') continue;
-    const { reason, finding, lastLine } = result;
-    const text = causeOf({ name: nameOf(result), reason, finding, last: lastLine });
-    const items = found.get(text);
-    if (items === undefined) found.set(text, [index]);
-    else items.push(index);
-  }
-  const sorted = [...found].toSorted(([, a], [, b]) => b.length - a.length);
-  const rest = sorted.splice(CAUSES_MAX).flatMap(([, items]) => items);
-  if (rest.length > 0) sorted.push([OTHERS, rest]);
-  const cause = results.map(() => -1);
-  const causes = sorted.map(([text, items], place): Cause => {
+/** The failed items by their cause, with the last line of the first. */
+type Failures = Map<string, { readonly items: number[]; readonly said: string }>;
+
+const noteFailure = (failures: Failures, result: ItemResult, index: number): void => {
+  const { reason, finding, lastLine } = result;
+  const text = causeOf({ name: nameOf(result), reason, finding, last: lastLine });
+  if (!failures.has(text)) failures.set(text, { items: [], said: lastLine });
+  failures.get(text)?.items.push(index);
+};
+
+/** Most frequent first. Fills the column `cause`. */
+const causesOf = (failures: Failures, cause: number[]): Cause[] => {
+  const sorted = [...failures].toSorted(([, a], [, b]) => b.items.length - a.items.length);
+  const rest = sorted.splice(CAUSES_MAX).map(([, failed]) => failed);
+  if (rest[0] !== undefined)
+    sorted.push([OTHERS, { items: rest.flatMap(({ items }) => items), said: rest[0].said }]);
+  return sorted.map(([text, { items, said }], place): Cause => {
     for (const item of items) cause[item] = place;
-    const item = items[0] ?? 0;
-    return { text, item, said: results[item]?.lastLine ?? '' };
+    return { text, item: items[0] ?? 0, said };
   });
-  return { causes, cause };
 };
 
-const parametersOf = (results: readonly ItemResult[]): Parameter[] => {
-  const found = new Map<string, { words: StringTable; value: number[] }>();
-  for (const [index, { parameters }] of results.entries())
+const unknownColumn = (count: number): number[] => Array.from({ length: count }, () => -1);
+
+interface TextColumn {
+  readonly words: StringTable;
+  readonly value: number[];
+  readonly store: ReturnType<typeof budgeted>;
+}
+
+/** The columns of the first parameters and of the first fields. */
+class NamedColumns {
+  private readonly parameters = new Map<string, TextColumn>();
+  private readonly fields = new Map<string, TextColumn>();
+  private readonly count: number;
+
+  constructor(count: number) {
+    this.count = count;
+  }
+
+  add({ parameters, fields = [] }: ItemResult, index: number): void {
     for (const { name, value } of parameters) {
-      if (name === '#' || (!found.has(name) && found.size === PARAMETERS_MAX)) continue;
-      const known = found.get(name) ?? { words: new StringTable(), value: results.map(() => -1) };
-      known.value[index] = known.words.indexOf(value);
-      found.set(name, known);
+      const column =
+        name === '#' ? undefined : this.columnIn(this.parameters, name, PARAMETERS_MAX);
+      if (column !== undefined) column.value[index] = column.words.indexOf(value);
     }
-  return [...found].map(([name, { words, value }]) => ({ name, values: words.list, value }));
-};
+    for (const { name, text } of fields) {
+      const column = this.columnIn(this.fields, name, FIELDS_MAX);
+      if (column !== undefined && text !== '')
+        column.value[index] = column.store(column.words, shortLine(text));
+    }
+  }
 
-/** As in `results`, a field with another column's name gets a leading dot. */
-const fieldColumnsOf = (
-  results: readonly ItemResult[],
-  parameters: readonly Parameter[],
-): Parameter[] => {
-  const taken = new Set([...HEADINGS, ...parameters.map(({ name }) => name)]);
-  const store = budgeted('…');
-  return fieldNamesOf(results)
-    .slice(0, FIELDS_MAX)
-    .map((name) => {
+  /** As in `results`, a field with another column's name gets a leading dot. */
+  all(): Parameter[] {
+    const taken = new Set([...HEADINGS, ...this.parameters.keys()]);
+    // The fields share one budget, which the first of them use first.
+    const store = budgeted('…');
+    const fields = [...this.fields].map(([name, column]) => {
       const words = new StringTable();
-      const value = results.map(({ fields }) => {
-        const text = shortLine(fields?.find((field) => field.name === name)?.text ?? '');
-        return text === '' ? -1 : store(words, text);
-      });
+      const value = column.value.map((at) =>
+        at < 0 ? at : store(words, column.words.list[at] ?? ''),
+      );
       const heading = taken.has(name) || /^$|^\./.test(name) ? `.${name}` : name;
       return { name: shortLine(heading), values: words.list, value };
     });
+    const parameters = [...this.parameters].map(([name, { words, value }]) => ({
+      name,
+      values: words.list,
+      value,
+    }));
+    return [...parameters, ...fields];
+  }
+
+  private columnIn(
+    columns: Map<string, TextColumn>,
+    name: string,
+    most: number,
+  ): TextColumn | undefined {
+    if (!columns.has(name) && columns.size < most)
+      columns.set(name, {
+        words: new StringTable(),
+        value: unknownColumn(this.count),
+        store: budgeted('…'),
+      });
+    return columns.get(name);
+  }
+}
+
+interface Survey {
+  readonly count: number;
+  /** The earliest start. */
+  readonly from: number;
+  /** The attempts that are not the last of their item, which the item columns have. */
+  readonly earlier: readonly (EarlierAttempt & { readonly index: number })[];
+}
+
+const surveyOf = ({ results, attempts, madeAt }: JobFacts): Survey => {
+  const attempted = new Set(attempts.map(({ item }) => item));
+  const lasts = new Map<string, { index: number; startedAt: number | null }>();
+  let from = attempts.reduce((first, { startedAt }) => Math.min(first, startedAt), madeAt);
+  let count = 0;
+  for (const { item, startedAt } of results) {
+    if (attempted.has(item)) lasts.set(item, { index: count, startedAt });
+    from = Math.min(from, startedAt ?? from);
+    count += 1;
+  }
+  const earlier = attempts.flatMap((attempt) => {
+    const last = lasts.get(attempt.item);
+    const isEarlier = last !== undefined && last.startedAt !== attempt.startedAt;
+    return isEarlier ? [{ ...attempt, index: last.index }] : [];
+  });
+  return { count, from, earlier };
 };
 
-const retriedOf = (
-  { results, attempts }: JobFacts,
-  from: number,
-  hosts: StringTable,
-): AttemptColumns => {
-  const places = new Map(results.map(({ item }, index) => [item, index]));
-  // An item's last attempt is already in the item columns.
-  const isEarlier = ({ item, startedAt }: EarlierAttempt): boolean => {
-    const place = places.get(item);
-    return place !== undefined && results[place]?.startedAt !== startedAt;
-  };
-  const earlier = attempts.filter(isEarlier);
-  return {
-    item: earlier.map(({ item }) => places.get(item) ?? -1),
-    start: earlier.map(({ startedAt }) => startedAt - from),
-    took: earlier.map(({ durationMs }) => durationMs),
-    host: earlier.map(({ host }) => hosts.indexOf(host)),
-    worker: earlier.map(({ worker }) => worker),
-  };
-};
+const retriedOf = ({ earlier, from }: Survey, hosts: StringTable): AttemptColumns => ({
+  item: earlier.map(({ index }) => index),
+  start: earlier.map(({ startedAt }) => startedAt - from),
+  took: earlier.map(({ durationMs }) => durationMs),
+  host: earlier.map(({ host }) => hosts.indexOf(host)),
+  worker: earlier.map(({ worker }) => worker),
+});
+
+type NumberColumn = Exclude<keyof ItemColumns, 'names' | 'status' | 'cause'>;
 
 export const reportData = (facts: JobFacts): ReportData => {
-  const { results, attempts, events, ...rest } = facts;
-  const begun = [...results, ...attempts].flatMap(({ startedAt }) => startedAt ?? []);
-  const from = begun.reduce((first, at) => Math.min(first, at), facts.madeAt);
-  const hosts = new StringTable();
-  const outcomes = new StringTable();
-  const { lines, line } = linesOf(results);
-  const { causes, cause } = causesOf(results);
-  const items: ItemColumns = {
-    names: results.map(nameOf),
-    status: results.map(({ status }) => LETTERS[status]).join(''),
-    start: results.map(({ startedAt }) => (startedAt === null ? -1 : startedAt - from)),
-    took: results.map(({ durationMs }) => durationMs ?? -1),
-    host: results.map(({ host }) => (host === null ? -1 : hosts.indexOf(host))),
-    worker: results.map(({ worker }) => worker ?? -1),
-    attempts: results.map((result) => result.attempts ?? -1),
-    outcome: results.map((result) => outcomes.indexOf(outcomeOf(result))),
-    cause,
-    line,
-    cpu: results.map(({ cpuMs }) => cpuMs ?? -1),
-    memory: results.map(({ peakMemoryBytes: bytes }) =>
-      bytes === null ? -1 : Math.round(bytes / 2 ** 20),
-    ),
+  const { results, attempts: _, events, ...rest } = facts;
+  const survey = surveyOf(facts);
+  const { count, from } = survey;
+  const [hosts, outcomes, lines] = [new StringTable(), new StringTable(), new StringTable()];
+  const storeLine = budgeted('');
+  const numberOf: Record<NumberColumn, (result: ItemResult) => number> = {
+    start: ({ startedAt }) => (startedAt === null ? -1 : startedAt - from),
+    took: ({ durationMs }) => durationMs ?? -1,
+    host: ({ host }) => (host === null ? -1 : hosts.indexOf(host)),
+    worker: ({ worker }) => worker ?? -1,
+    attempts: ({ attempts }) => attempts ?? -1,
+    outcome: (result) => outcomes.indexOf(outcomeOf(result)),
+    line: ({ status, lastLine }) =>
+      status === 'failed' ? lines.indexOf(lastLine) : storeLine(lines, shortLine(lastLine)),
+    cpu: ({ cpuMs }) => cpuMs ?? -1,
+    memory: ({ peakMemoryBytes: bytes }) => (bytes === null ? -1 : Math.round(bytes / 2 ** 20)),
   };
-  const retried = retriedOf(facts, from, hosts);
-  const parameters = parametersOf(results);
+  const keys = Object.keys(numberOf) as NumberColumn[];
+  const empty = Object.fromEntries(keys.map((key) => [key, unknownColumn(count)]));
+  const numbers = empty as Record<NumberColumn, number[]>;
+  const names: string[] = [];
+  const letters: string[] = [];
+  const words: Record<number, string> = {};
+  const failures: Failures = new Map();
+  const named = new NamedColumns(count);
+  for (const result of results) {
+    const index = names.push(nameOf(result)) - 1;
+    letters.push(LETTERS[result.status]);
+    for (const key of keys) numbers[key][index] = numberOf[key](result);
+    const word = itemWord(result.name, result.item);
+    if (result.name !== null && word !== result.name) words[index] = word;
+    if (result.status === 'failed') noteFailure(failures, result, index);
+    named.add(result, index);
+  }
+  const cause = unknownColumn(count);
   return {
     version: 1,
     ...rest,
     from,
-    items,
-    retried,
-    parameters: [...parameters, ...fieldColumnsOf(results, parameters)],
-    words: logArguments(results),
+    items: { names, status: letters.join(''), ...numbers, cause },
+    retried: retriedOf(survey, hosts),
+    parameters: named.all(),
+    words,
     hosts: hosts.list,
     outcomes: outcomes.list,
-    lines,
-    causes,
+    lines: lines.list,
+    causes: causesOf(failures, cause),
     events: events.map((event) => ({ ...event, at: event.at === null ? null : event.at - from })),
   };
 };

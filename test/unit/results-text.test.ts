@@ -7,7 +7,7 @@ import Papa from 'papaparse';
 import { ExportNames, folderName } from '../../src/job/results/export-names.ts';
 import { columnsOf } from '../../src/cli/commands/results-columns.ts';
 import { csvText, jsonLines, linesText, tableText } from '../../src/cli/commands/results-text.ts';
-import { latestOfEach } from '../../src/cli/commands/results.ts';
+import { listingOf } from '../../src/job/results/listing.ts';
 import { ExportTree } from '../../src/job/results/export-tree.ts';
 import type { ItemResult } from '../../src/job/results/item-result.ts';
 import { NOT_MEASURED } from '../../src/job/results/measures.ts';
@@ -45,7 +45,7 @@ const FORMULAS = NAMES.slice(9);
 
 test('CSV comes back through a reader, and no cell is a formula', async () => {
   const results = NAMES.map((name) => result(name));
-  const text = (await csvText(results, columns(results, 'input,exit'), false)).join('');
+  const text = [...(await csvText(results, columns(results, 'input,exit')))].join('');
   assert.ok(text.startsWith('\ufeffinput,exit\r\n'));
   const { data, errors } = Papa.parse<string[]>(text.slice(1).trimEnd());
   assert.deepEqual(errors, []);
@@ -55,7 +55,7 @@ test('CSV comes back through a reader, and no cell is a formula', async () => {
     NAMES.map((name) => (FORMULAS.includes(name) ? `'${name}` : name)),
   );
   const plain = [result('plain')];
-  const marked = (await csvText(plain, columns(plain), false)).join('');
+  const marked = [...(await csvText(plain, columns(plain)))].join('');
   assert.ok(marked.startsWith('input,'), 'no mark where there is no need');
 });
 
@@ -81,8 +81,10 @@ test('superseded results are left out, and files of one name are shown by their 
   const old = result('x', { origin: 'b1/x', superseded: true });
   const files = ['b1/x', 'b2/x', 'b2/y'].map((origin) => result(origin.slice(3), { origin }));
   const left = [result('crash'), result('crash')];
-  const shown = latestOfEach([old, ...files, ...left]).map(({ name }) => name);
-  assert.deepEqual(shown, ['b1/x', 'b2/x', 'y', 'crash', 'crash']);
+  const shown = [...listingOf([old, ...files, ...left], { areMarked: true }).latest()].map(
+    ({ name }) => name,
+  );
+  assert.deepEqual(shown, ['crash', 'crash', 'b1/x', 'b2/x', 'y']);
 });
 
 test('a parameter called current keeps its column, beside the one of the selection', () => {

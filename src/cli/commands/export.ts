@@ -24,8 +24,11 @@ import { plural, printable } from '../../words/words.ts';
 import type { Result } from '../../records/result.ts';
 import { findJob } from '../../job/open.ts';
 import type { ItemResult } from '../../job/results/item-result.ts';
+import type { ListOptions } from '../../job/results/job-listing.ts';
+import type { Listing } from '../../job/results/listing.ts';
+import { withProgress } from '../../ports/reading-progress.ts';
 import { extractLog, type LogEntry } from '../../job/log-reader.ts';
-import { ExportNames } from '../../job/results/export-names.ts';
+import { ExportNames, nearnessTo } from '../../job/results/export-names.ts';
 import { printMessage, printWarning } from '../output.ts';
 import type { ResultRecords } from '../../job/results/records.ts';
 
@@ -81,10 +84,29 @@ export interface ExportSource {
   /** Null without the records of the job. */
   readonly epoch: string | null;
   readonly records: ResultRecords;
-  /** All results of the job, including those that are not exported. */
-  readonly all: readonly ItemResult[];
+  /** Has all ended items, including those that are not exported, and `openItemsOfExport`. */
+  readonly listing: Listing;
   /** Removes what earlier exports of this job wrote for items that are not current. */
   readonly prunes: boolean;
+}
+
+/** The open items that can change a path, and those that an earlier export may hold. */
+export const openItemsOfExport: NonNullable<ListOptions['alsoOpen']> = (ended) => {
+  const isNear = nearnessTo(ended);
+  return function* (items) {
+    for (const [item, state] of items)
+      if (state.grants > 0 || isNear({ item, name: state.name, origin: state.origin ?? null }))
+        yield [item, state];
+  };
+};
+
+/** The items that decide the paths of `chosen`. Of two with one name, the current one gets the plain one. */
+function* rivalsOf(chosen: Iterable<ItemResult>, listing: Listing): Generator<ItemResult> {
+  const isNear = nearnessTo(chosen);
+  for (const current of [true, false])
+    if (listing.samples().some((sample) => sample.current === current))
+      for (const row of withProgress('choosing paths', listing.latest()))
+        if (row.current === current && isNear(row)) yield row;
 }
 
 /** After a failure no new call starts, and the running calls finish before it is thrown. */
@@ -166,13 +188,13 @@ class Export {
   readonly refused: string[] = [];
   /** The entries of other jobs that have lost a file. */
   readonly overwritten = new Set<ManifestEntry>();
-  readonly counts = { cut: 0, missing: 0, removed: 0 };
+  readonly counts = { chosen: 0, cut: 0, missing: 0, removed: 0 };
 
-  constructor(root: string, source: ExportSource) {
+  constructor(root: string, chosen: Iterable<ItemResult>, source: ExportSource) {
     this.written = readManifest(root);
     this.tree = new ExportTree(root);
     this.source = source;
-    this.names = new ExportNames(source.all);
+    this.names = new ExportNames(rivalsOf(chosen, source.listing));
     this.guard = new ExportGuard(this.tree, this.written.values());
     this.begin = beginnerIn(root);
     this.occupants = grouped(this.written.values(), ({ paths }) => paths[0]);
@@ -198,6 +220,7 @@ class Export {
   async put(result: ItemResult): Promise<void> {
     const { tree, guard, names, counts, source } = this;
     const { item } = result;
+    counts.chosen += 1;
     const before = this.written.get(item);
     const folder = names.folderOf(item);
     const of = attemptOf(result);
@@ -248,10 +271,19 @@ class Export {
     ];
   }
 
+  /** What `pick` takes from the present result of each item in the manifest. */
+  private ofWritten<T>(pick: (result: ItemResult) => T): Map<string, T> {
+    const items = new Set(Array.from(this.written.values(), ({ item }) => item));
+    const found = new Map<string, T>();
+    for (const result of this.source.listing.latest())
+      if (items.has(result.item)) found.set(result.item, pick(result));
+    return found;
+  }
+
   /** The directories of this job's items that do not hold the item's present result. */
   outdated(): string[] {
-    const { all, epoch } = this.source;
-    const attempts = new Map(all.map((result) => [result.item, attemptOf(result)]));
+    const { epoch } = this.source;
+    const attempts = this.ofWritten(attemptOf);
     const entries = [...this.written.values()].filter((entry) =>
       attempts.has(entry.item)
         ? !this.isForeign(entry) && attempts.get(entry.item) !== entry.of
@@ -262,13 +294,12 @@ class Export {
 
   /** The entries that this job's items no longer need. One of an earlier release names no job. */
   private unwanted(): ManifestEntry[] {
-    const { all, epoch, prunes } = this.source;
+    const { epoch, prunes } = this.source;
     if (!prunes || epoch === null) return [];
-    const known = new Map(all.map((result) => [result.item, result]));
+    const known = this.ofWritten((result) => ({ of: attemptOf(result), current: result.current }));
     return [...this.written.values()].filter(({ item, job, of }) => {
       const result = known.get(item);
-      const isOwn =
-        job === undefined ? result !== undefined && attemptOf(result) === of : job === epoch;
+      const isOwn = job === undefined ? result?.of === of : job === epoch;
       return isOwn && result?.current !== true;
     });
   }
@@ -312,18 +343,18 @@ const warnOf = (what: string, typed: string, paths: readonly string[]): void => 
 
 export const exportResults = async (
   typed: string,
-  chosen: readonly ItemResult[],
+  chosen: Iterable<ItemResult>,
   source: ExportSource,
 ): Promise<number> => {
   const root = resolve(typed);
-  const run = new Export(root, source);
+  const run = new Export(root, chosen, source);
   if (`${realpathSync(root)}${sep}`.startsWith(`${realpathSync(source.output)}${sep}.flockstep`))
     throw new FlockstepError('E_USAGE', `--export: ${root} belongs to the job itself`);
   // Write the manifest first, or a second run after a failure would refuse the directory.
   if (run.written.size === 0) await run.tree.put(MANIFEST, { bytes: Buffer.alloc(0) });
   const { guard } = run;
   try {
-    await forEachConcurrently(chosen.values(), (result) => run.put(result));
+    await forEachConcurrently(withProgress('exporting', chosen), (result) => run.put(result));
     await run.finish();
   } finally {
     warnOf('files that you wrote or changed were in the way, and are now', typed, guard.moved);
@@ -331,7 +362,7 @@ export const exportResults = async (
   const { mended } = guard;
   const { fresh, refused, overwritten } = run;
   const { cut, missing, removed } = run.counts;
-  const known = chosen.length - fresh.size - missing - refused.length;
+  const known = run.counts.chosen - fresh.size - missing - refused.length;
   const parts = [
     `${plural(fresh.size, 'result')} written to ${printable(typed)}, ${known} there already`,
     removed > 0 &&

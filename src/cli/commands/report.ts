@@ -15,12 +15,13 @@ import { bugsOf } from '../../job/bugs.ts';
 import { coverageHistory } from '../../job/campaign.ts';
 import { placeOfResults } from '../../job/locate.ts';
 import { openResults } from '../../allocations/queued-job.ts';
-import type { ListOptions } from '../../job/results/results.ts';
+import type { ListOptions } from '../../job/results/job-listing.ts';
+import type { ItemResult } from '../../job/results/item-result.ts';
+import { withProgress } from '../../ports/reading-progress.ts';
 import { recordsOf } from '../../job/records.ts';
 import { readState, type JobState } from '../../job/state.ts';
 import { printData, printMessage } from '../output.ts';
 import { namedPlace, type Parsed } from '../flags/parse.ts';
-import { latestOfEach } from './results.ts';
 import { readHead } from '../../fs/tail.ts';
 
 const PAGE = fileURLToPath(new URL('../../report/page.html', import.meta.url));
@@ -41,14 +42,20 @@ type Facts = Omit<JobFacts, 'madeAt' | 'place'> & {
 /** Without a coordination directory, the report has the results alone. */
 const readFacts = async (options: ListOptions): Promise<Facts> => {
   const history = new History();
-  const { job, queued, list } = await openResults(options, {
+  const { job, queued, list } = await openResults(options);
+  const state = job === null ? null : await readState(job);
+  const listing = await list({
+    ...options,
+    fields: true,
     onTransaction: (each) => history.apply(each),
   });
-  const state = job === null ? null : await readState(job);
-  // Items that are set aside are left out, as in the counts of the run and of `status`.
-  const results = latestOfEach(await list({ ...options, fields: true })).filter(
-    ({ current, status }) => current || status === 'done',
-  );
+  const results = {
+    *[Symbol.iterator](): Generator<ItemResult> {
+      // Items that are set aside are left out, as in the counts of the run and of `status`.
+      for (const row of withProgress('making the report', listing.latest()))
+        if (row.current || row.status === 'done') yield row;
+    },
+  };
   const { attempts, losses } = history;
   const waits = queued?.submission.isClosed === false ? 'queued' : null;
   if (job === null || state === null)
@@ -62,10 +69,9 @@ const readFacts = async (options: ListOptions): Promise<Facts> => {
       proof: '',
     };
   const { commands, ...records } = recordsOf(job.directory, job.view.epoch);
-  const endedAt = results.reduce(
-    (last, { startedAt, durationMs }) => Math.max(last, (startedAt ?? 0) + (durationMs ?? 0)),
-    0,
-  );
+  let endedAt = 0;
+  for (const { startedAt, durationMs } of results)
+    endedAt = Math.max(endedAt, (startedAt ?? 0) + (durationMs ?? 0));
   const { campaign } = state;
   const found = campaign && { campaign, bugs: (await bugsOf(job)).bugs };
   return {
@@ -138,7 +144,7 @@ export const report = async (parsed: Parsed): Promise<number> => {
     throw unwritable(typed, error);
   });
   const size = `${Math.ceil(Buffer.byteLength(text) / 1000)} kB`;
-  const what = `${plural(facts.results.length, 'item')}, ${size}`;
+  const what = `${plural(data.items.names.length, 'item')}, ${size}`;
   await printMessage(`flockstep: report written to ${printable(typed)} (${what})\n`);
   return 0;
 };

@@ -124,6 +124,15 @@ const ATTEMPT_COLUMNS: readonly AttemptColumn[] = [
   },
 ];
 
+/** What decides the further columns of a terminal, for `samplesOf`. */
+export const terminalTraitsOf = (result: ItemResult): string[] => [
+  `cause ${result.cause}`,
+  `memory ${result.memoryPerItemBytes}`,
+  `timeout ${result.timeoutMs}`,
+  `retried ${(result.attempts ?? 0) > 1}`,
+  `busy ${(result.cpuMs ?? 0) >= CPU_MS_SHOWN_MIN}`,
+];
+
 /** Limits the message about an unknown column. */
 const FIELDS_NAMED_MAX = 50;
 const TABLE_COLUMNS = ['input', 'status', 'exit', 'duration', 'last'];
@@ -172,7 +181,10 @@ const fieldColumns = (
   );
 };
 
-/** `wanted` is the value of `--columns`. Throws E_USAGE for an unknown name. */
+/**
+ * `results` are the rows, or their samples. `wanted` is the value of `--columns`. Throws E_USAGE for an
+ * unknown name.
+ */
 export const columnsOf = (
   results: readonly ItemResult[],
   about: {

@@ -3,6 +3,7 @@ import { fit, narrowed, widthOf } from '../../words/columns.ts';
 import { inertJson, jsonText, paint } from '../../text/format.ts';
 import { printable } from '../../words/words.ts';
 import type { ItemResult } from '../../job/results/item-result.ts';
+import { NOT_ASCII } from '../../job/results/samples.ts';
 import { plainOf, type Cell, type Column } from './results-columns.ts';
 
 export type TableRow = Partial<Pick<ItemResult, 'status' | 'reason'>> & { readonly item: string };
@@ -11,16 +12,18 @@ const GAP = '  ';
 const shownIn = <Row>({ shown, value }: Column<Row>, result: Row): string =>
   printable(shown?.(result) ?? String(plainOf(value(result)) ?? ''));
 
+/** Reads `results` twice: first for the widths. */
 export function* tableText<Row extends TableRow>(
-  results: readonly Row[],
+  results: Iterable<Row>,
   columns: readonly Column<Row>[],
   terminal: { readonly width: number; readonly colour: boolean },
 ): Generator<string> {
-  const rows = results.map((result) => columns.map((column) => shownIn(column, result)));
+  const cellsOf = (result: Row): string[] => columns.map((column) => shownIn(column, result));
   const heads = columns.map(({ name }) => printable(name));
-  const widths = heads.map((head, index) =>
-    rows.reduce((most, row) => Math.max(most, widthOf(row[index] ?? '')), widthOf(head)),
-  );
+  const widths = heads.map((head) => widthOf(head));
+  for (const result of results)
+    for (const [index, cell] of cellsOf(result).entries())
+      widths[index] = Math.max(widths[index] ?? 0, widthOf(cell));
   const room = terminal.width - GAP.length * (columns.length - 1);
   const fitting = narrowed(widths, room);
   const lineOf = (cells: readonly string[]): string =>
@@ -29,15 +32,15 @@ export function* tableText<Row extends TableRow>(
       .join(GAP)
       .trimEnd();
   yield `${paint(lineOf(heads), 'bold', terminal.colour)}\n`;
-  for (const [index, row] of rows.entries()) {
-    const isFailed = results[index]?.status === 'failed';
-    yield `${isFailed ? paint(lineOf(row), 'red', terminal.colour) : lineOf(row)}\n`;
+  for (const result of results) {
+    const line = lineOf(cellsOf(result));
+    yield `${result.status === 'failed' ? paint(line, 'red', terminal.colour) : line}\n`;
   }
 }
 
 /** Exactly one line per item, whatever its texts contain. */
 export function* linesText<Row extends TableRow>(
-  results: readonly Row[],
+  results: Iterable<Row>,
   columns: readonly Column<Row>[],
 ): Generator<string> {
   const textOf = (cell: Cell): string => `${plainOf(cell) ?? ''}` || '-';
@@ -57,14 +60,14 @@ const ROWS_AT_ONCE = 1000;
 
 /**
  * Prefixes formula-like cells with an apostrophe, unless `isRaw`. Adds a byte order mark only if there
- * is non-ASCII text, because other programs read the mark as part of the first heading.
+ * is non-ASCII text, because other programs read the mark as part of the first heading. `samples`
+ * are rows that have such text if any row does.
  */
 export const csvText = async <Row extends TableRow>(
-  results: readonly Row[],
+  results: Iterable<Row>,
   columns: readonly Column<Row>[],
-  isTerminal: boolean,
-  isRaw = false,
-): Promise<string[]> => {
+  { isTerminal = false, isRaw = false, samples = results } = {},
+): Promise<Iterable<string>> => {
   // Loaded lazily: all commands are in one bundle, and only this one needs the package.
   const { default: Papa } = await import('papaparse');
   const cellOf = (cell: Cell): Cell => {
@@ -73,21 +76,32 @@ export const csvText = async <Row extends TableRow>(
   };
   const write = (rows: readonly (readonly Cell[])[]): string =>
     `${Papa.unparse(rows as Cell[][], { newline: '\r\n', escapeFormulae: isRaw ? false : FORMULA })}\r\n`;
-  const parts = [write([columns.map(({ name }) => cellOf(name))])];
-  for (let start = 0; start < results.length; start += ROWS_AT_ONCE) {
-    const rows = results.slice(start, start + ROWS_AT_ONCE);
-    parts.push(write(rows.map((result) => columns.map(({ value }) => cellOf(value(result))))));
+  function* partsOf(all: Iterable<Row>): Generator<string> {
+    yield write([columns.map(({ name }) => cellOf(name))]);
+    const rows: Cell[][] = [];
+    for (const result of all) {
+      rows.push(columns.map(({ value }) => cellOf(value(result))));
+      if (rows.length === ROWS_AT_ONCE) yield write(rows.splice(0));
+    }
+    if (rows.length > 0) yield write(rows);
   }
-  // Without the mark, a spreadsheet decodes UTF-8 with the legacy encoding of its locale.
-  const isMarked = !isTerminal && parts.some((part) => /[\u0080-\uffff]/.test(part));
-  return isMarked ? [BOM, ...parts] : parts;
+  function* marked(): Generator<string> {
+    // Without the mark, a spreadsheet decodes UTF-8 with the legacy encoding of its locale.
+    for (const part of isTerminal ? [] : partsOf(samples)) {
+      if (!NOT_ASCII.test(part)) continue;
+      yield BOM;
+      break;
+    }
+    yield* partsOf(results);
+  }
+  return marked();
 };
 
 const jsonOf = (cell: Cell): string =>
   typeof cell === 'object' && cell !== null ? inertJson(cell.json) : jsonText(cell);
 
 export function* jsonLines<Row extends TableRow>(
-  results: readonly Row[],
+  results: Iterable<Row>,
   columns: readonly Column<Row>[],
 ): Generator<string> {
   // A column that was named twice is one key.

@@ -3,50 +3,53 @@ import { FlockstepError } from '../../records/errors.ts';
 import { wantsColour } from '../../text/format.ts';
 import { openResults, type QueuedJob } from '../../allocations/queued-job.ts';
 import type { ItemResult } from '../../job/results/item-result.ts';
+import { statusesOf, type Listing } from '../../job/results/listing.ts';
+import { samplesOf } from '../../job/results/samples.ts';
+import { withProgress } from '../../ports/reading-progress.ts';
 import { plural } from '../../words/words.ts';
 import { NOT_BEGUN } from '../../api/steering/queued.ts';
-import { exportResults } from './export.ts';
+import { exportResults, openItemsOfExport } from './export.ts';
 import { findingsTable } from './results-findings.ts';
 import type { FlagValues } from '../flags/flags.ts';
 import { placeOfResults } from '../../job/locate.ts';
-import { printData, printMessage, printWarning, terminalColumns } from '../output.ts';
+import { DATA, printData, printMessage, printWarning, terminalColumns } from '../output.ts';
 import { namedPlace, type Parsed } from '../flags/parse.ts';
 import { fieldNamesOf, hasUnreadFields } from '../../job/results/fields.ts';
-import { columnsOf, mayNameField, type Column } from './results-columns.ts';
+import { columnsOf, mayNameField, terminalTraitsOf, type Column } from './results-columns.ts';
 import { ResultRecords } from '../../job/results/records.ts';
 import { csvText, jsonLines, linesText, tableText, type TableRow } from './results-text.ts';
 
 const COLUMNS_UNKNOWN = 80;
 const CHARACTERS_AT_ONCE = 64 * 1024;
 
-const hasEnded = ({ status }: ItemResult): boolean => status === 'done' || status === 'failed';
+/** Rows that can be read many times, and their samples (job/results/samples.ts). */
+interface Chosen {
+  readonly rows: Iterable<ItemResult>;
+  readonly samples: readonly ItemResult[];
+}
 
-const isWanted =
-  ({ failed = false, done = false, all = false, current = false }: FlagValues) =>
-  (result: ItemResult): boolean => {
-    if (current && !result.current) return false;
-    if (!hasEnded(result)) return all;
-    const { status } = result;
-    return failed === done || (status === 'failed' ? failed : done);
-  };
-
-/** Drops superseded contents, and replaces a name that several files share by the file's origin. */
-export const latestOfEach = (results: readonly ItemResult[]): ItemResult[] => {
-  const latest = results.filter(({ superseded }) => !superseded);
-  const origins = new Map<string | null, string>();
-  const shared = new Set<string | null>();
-  for (const { name, origin } of latest) {
-    if (origin === null) continue;
-    if ((origins.get(name) ?? origin) !== origin) shared.add(name);
-    origins.set(name, origin);
+const choose = (listing: Listing, values: FlagValues): Chosen => {
+  const { failed = false, done = false, all = false, current = false } = values;
+  const excluded = failed === done ? null : failed ? 'done' : 'failed';
+  const statuses = statusesOf({ unfinished: all }).filter((status) => status !== excluded);
+  const isWanted = (row: ItemResult): boolean =>
+    statuses.includes(row.status) && (row.current || !current);
+  function* rows(): Generator<ItemResult> {
+    for (const row of listing.latest(statuses)) if (isWanted(row)) yield row;
   }
-  return latest.map((result) =>
-    result.origin !== null && shared.has(result.name) ? { ...result, name: result.origin } : result,
-  );
+  return { rows: { [Symbol.iterator]: rows }, samples: listing.samples().filter(isWanted) };
 };
 
-const noteOutside = async (results: readonly ItemResult[]): Promise<void> => {
-  const count = results.filter(({ current }) => !current).length;
+/** Reads the rows only if a sample counts. */
+const countOf = ({ rows, samples }: Chosen, counts: (row: ItemResult) => boolean): number => {
+  let count = 0;
+  for (const row of samples.some(counts) ? withProgress('counting', rows) : [])
+    if (counts(row)) count += 1;
+  return count;
+};
+
+const noteOutside = async (chosen: Chosen): Promise<void> => {
+  const count = countOf(chosen, ({ current }) => !current);
   if (count > 0)
     await printMessage(
       `flockstep: ${count} of these ${count === 1 ? 'is' : 'are'} not among the inputs of the last run ` +
@@ -55,18 +58,11 @@ const noteOutside = async (results: readonly ItemResult[]): Promise<void> => {
 };
 
 /** `shown` is null unless the waiting items were asked for. */
-const noteQueued = async (
-  queued: QueuedJob,
-  shown: readonly ItemResult[] | null,
-): Promise<void> => {
+const noteQueued = async (queued: QueuedJob, shown: Chosen | null): Promise<void> => {
   const { pending } = await queued.counts();
-  const listed = shown?.filter(({ status, current }) => status === 'waiting' && current).length;
+  const listed = shown && countOf(shown, ({ status, current }) => status === 'waiting' && current);
   const rest =
-    listed === undefined
-      ? '; --all lists them'
-      : listed < pending
-        ? `, ${listed} of them listed`
-        : '';
+    listed === null ? '; --all lists them' : listed < pending ? `, ${listed} of them listed` : '';
   await printMessage(`flockstep: ${NOT_BEGUN}: ${plural(pending, 'item')} waiting${rest}\n`);
 };
 
@@ -76,18 +72,21 @@ const print = async (texts: Iterable<string>): Promise<void> => {
     pending += text;
     if (pending.length < CHARACTERS_AT_ONCE) continue;
     await printData(pending);
+    if (DATA.stdout.isClosed) return;
     pending = '';
   }
   if (pending !== '') await printData(pending);
 };
 
 const printRows = async <Row extends TableRow>(
-  rows: readonly Row[],
+  table: { readonly rows: Iterable<Row>; readonly samples?: Iterable<Row> },
   columns: readonly Column<Row>[],
   { csv = false, jsonl = false, raw = false }: FlagValues,
 ): Promise<void> => {
   const isTerminal = process.stdout.isTTY;
-  if (csv) await print(await csvText(rows, columns, isTerminal, raw));
+  const rows = { [Symbol.iterator]: () => withProgress('formatting', table.rows) };
+  const { samples = rows } = table;
+  if (csv) await print(await csvText(rows, columns, { isTerminal, isRaw: raw, samples }));
   else if (jsonl) await print(jsonLines(rows, columns));
   else if (!isTerminal) await print(linesText(rows, columns));
   else {
@@ -97,19 +96,15 @@ const printRows = async <Row extends TableRow>(
   }
 };
 
-const warnOfUnreadFields = (
-  found: readonly ItemResult[],
-  { fields = false, columns }: Parsed['values'],
-): void => {
-  const unread = found.filter(hasUnreadFields);
-  const [first] = unread;
+const warnOfUnreadFields = (found: Chosen, { fields = false, columns }: Parsed['values']): void => {
+  const first = found.samples.find(hasUnreadFields);
   if (first === undefined) return;
   const isField = (column: string): boolean =>
     mayNameField(column) &&
     !first.parameters.some(({ name }) => column === name || column === `{${name}}`);
   if (!fields && columns?.split(',').some(isField) !== true) return;
   printWarning(
-    `no fields for ${plural(unread.length, 'item')}, such as ${first.name ?? first.item}: ` +
+    `no fields for ${plural(countOf(found, hasUnreadFields), 'item')}, such as ${first.name ?? first.item}: ` +
       'the last line is not valid JSON, or too long',
   );
 };
@@ -122,7 +117,7 @@ export const results = async (parsed: Parsed): Promise<number> => {
   const { output, dir } = placeOfResults(parsed.operands[0], namedPlace(parsed));
   if (values.findings === true) {
     const { rows, columns } = await findingsTable({ output, dir }, parsed);
-    await printRows(rows, columns, values);
+    await printRows({ rows }, columns, values);
     return 0;
   }
   const needRecords = (['current', 'all'] as const).filter((name) => parsed.typed.has(name));
@@ -130,42 +125,42 @@ export const results = async (parsed: Parsed): Promise<number> => {
   const { job, queued, list } = await openResults(place);
   for (const name of job === null && queued === null ? needRecords : [])
     printWarning(`--${name} has no effect without the records of the job`);
-  const readsFields = fields || mayNameField(wanted);
-  const all = latestOfEach(
-    await list({
-      ...place,
-      unfinished: true,
-      lastLines: readsFields || wanted === undefined || wanted.split(',').includes('last'),
-      fields: readsFields,
-    }),
-  );
-  const found = all.filter(isWanted(values));
-  const isTerminal = process.stdout.isTTY;
-  const isData = csv || jsonl;
   const records = new ResultRecords(output);
   if (values.export !== undefined) {
-    await noteOutside(found.filter(hasEnded));
-    // Of two items with one name, the current one gets the plain directory.
-    const ranked = all.toSorted((a, b) => Number(b.current) - Number(a.current));
-    return exportResults(values.export, found.filter(hasEnded), {
-      output,
-      dir,
-      records,
-      all: ranked,
-      epoch: job?.view.epoch ?? null,
-      prunes: values.current === true,
-    });
+    const listing = await list({ ...place, lastLines: false, alsoOpen: openItemsOfExport });
+    const ended = choose(listing, { ...values, all: false });
+    await noteOutside(ended);
+    const epoch = job?.view.epoch ?? null;
+    const source = { ...place, records, listing, epoch, prunes: values.current === true };
+    return exportResults(values.export, ended.rows, source);
   }
+  const readsFields = fields || mayNameField(wanted);
+  const listing = await list({
+    ...place,
+    unfinished: values.all === true,
+    failedOnly: values.failed === true && values.done !== true,
+    lastLines: readsFields || wanted === undefined || wanted.split(',').includes('last'),
+    fields: readsFields,
+  });
+  const found = choose(listing, values);
+  const isTerminal = process.stdout.isTTY;
+  const isForPeople = !csv && !jsonl;
   warnOfUnreadFields(found, values);
-  const columns = columnsOf(found, {
+  const samples =
+    isTerminal && isForPeople
+      ? samplesOf(withProgress('sorting', found.rows), terminalTraitsOf)
+      : found.samples;
+  const columns = columnsOf(samples, {
     wanted,
-    isForPeople: !isData,
+    isForPeople,
     isTerminal,
     recordOf: (result) => records.of(result),
-    fieldNames: fieldNamesOf(all),
+    fieldNames: fieldNamesOf(listing.samples()),
     hasAllFields: fields,
   });
-  await printRows(found, columns, values);
+  // The samples say nothing about the names in {out}, which only the records have.
+  const showsFiles = columns.some(({ name }) => name === 'out');
+  await printRows(showsFiles ? { rows: found.rows } : found, columns, values);
   await noteOutside(found);
   if (queued !== null) await noteQueued(queued, values.all === true ? found : null);
   return 0;

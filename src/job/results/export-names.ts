@@ -38,6 +38,23 @@ export const folderName = (name: string): string => {
   return Buffer.byteLength(folder) <= PATH_BYTES_MAX ? folder : cut(parts.join(' '));
 };
 
+type Named = Pick<ItemResult, 'item' | 'name' | 'origin'>;
+
+/** Without the suffixes that tell equal names apart. */
+const foldersOf = ({ item, name, origin }: Named): string[] =>
+  [name ?? item, ...(origin === null ? [] : [origin])].map((text) =>
+    folderName(text).replaceAll(/~[0-9a-f]{12}/g, ''),
+  );
+
+/** Returns a test for the items whose directory may be that of one of `items`, or lie below it. */
+export const nearnessTo = (items: Iterable<Named>): ((other: Named) => boolean) => {
+  const folders = new Set<string>();
+  for (const item of items) for (const folder of foldersOf(item)) folders.add(folder);
+  const isInside = (path: string): boolean =>
+    folders.has(path) || (path.includes('/') && isInside(path.slice(0, path.lastIndexOf('/'))));
+  return (other) => foldersOf(other).some(isInside);
+};
+
 const topOf = (name: string): string => name.split('/', 1)[0] ?? '';
 
 export class ExportNames {
@@ -45,7 +62,7 @@ export class ExportNames {
   /** The directories of all items, and their ancestors. */
   private readonly directories = new Set<string>();
 
-  /** Takes all items of the job, so that a path does not depend on which items are exported. */
+  /** Takes all items near the wanted ones, so that a path does not depend on which items are exported. */
   constructor(items: Iterable<Pick<ItemResult, 'item' | 'name'>>) {
     const taken = new Set<string>();
     for (const { item, name } of items) {

@@ -10,22 +10,31 @@ import { latestOf, readResultFile } from './tables.ts';
 import type { ItemResult } from './item-result.ts';
 
 type Output = TableFiles & Pick<SharedDirectory, 'examine' | 'hostPath'>;
+type Status = EndedItem['status'];
 type Attempt = Pick<EndedItem, 'epoch' | 'item' | 'token'>;
+
+const fileOf = ({ item }: Attempt, status: Status): string =>
+  status === 'done' ? outputLayout.result(item) : outputLayout.failure(item);
 
 export class ResultRecords {
   readonly #output: Output;
-  #tables: TableIndex | null = null;
+  readonly #tables: Readonly<Record<Status, TableIndex>>;
 
   constructor(output: string | Output) {
     this.#output = typeof output === 'string' ? openForReading(output) : output;
+    this.#tables = {
+      done: new TableIndex(this.#output, outputLayout.results),
+      failed: new TableIndex(this.#output, outputLayout.failures),
+    };
   }
 
   /** Null if the item has left nothing, or while its record is being replaced. */
   of({ path, item }: Pick<ItemResult, 'path' | 'item'>): Result | null {
     if (path === null) return null;
     if (!path.endsWith('.jsonl')) return readResultFile(this.#output, path);
-    const found = (this.#tables ?? this.updateTables()).linesOf(item).flatMap((line) => {
-      const result = dirname(line.path) === dirname(path) ? line.read() : null;
+    const tables = this.#tables[dirname(path) === outputLayout.failures ? 'failed' : 'done'];
+    const found = tables.linesOf(item).flatMap((line) => {
+      const result = line.read();
       return result === null ? [] : [{ result }];
     });
     return latestOf(found, ({ result }) => result).get(item) ?? null;
@@ -34,13 +43,15 @@ export class ResultRecords {
   /**
    * The record of exactly this attempt, also before it is published and after it was replaced. Null
    * if the attempt has left nothing. 'unseen' if this host does not see the record yet, or if it was
-   * removed, as that of a failure is when the item ends again.
+   * removed, as that of a failure is when the item ends again. Unless `isThorough`, the output
+   * directory is searched only where the record is published.
    */
-  ofEnded(ended: EndedItem): Result | null | 'unseen' {
+  ofEnded(ended: EndedItem, isThorough = true): Result | null | 'unseen' {
     const { state, status, ending } = ended;
     if (state.cancelled === true || (status === 'done' && state.record === '')) return null;
     const held = state.sealed === undefined ? null : parseInlineResult(state.sealed);
-    const found = held ?? this.ofAttempt(ended, status);
+    const found =
+      held ?? (isThorough ? this.ofAttempt(ended, status) : this.#published(ended, status));
     if (found !== null) return found;
     // The ledger does not say whether a failed command without output has left files.
     const bytes = (ending?.result.stdout.bytes ?? 0) + (ending?.result.stderr.bytes ?? 0);
@@ -48,11 +59,17 @@ export class ResultRecords {
   }
 
   /** Searches the output directory alone. Null if no record of the attempt is visible there. */
-  ofAttempt(attempt: Attempt, status: EndedItem['status'] = 'done'): Result | null {
-    const found = this.#inTables(attempt) ?? this.#inFiles(attempt, status);
-    if (found !== null) return found;
-    this.updateTables();
-    return this.#inTables(attempt);
+  ofAttempt(attempt: Attempt, status: Status = 'done'): Result | null {
+    const inNewLines = (): Result | null => {
+      this.expireTables();
+      return this.#inTables(attempt, status);
+    };
+    return (
+      this.#published(attempt, status) ??
+      inNewLines() ??
+      this.#inFiles(attempt, status) ??
+      inNewLines()
+    );
   }
 
   /** Whether all contents that the record names are in `files/`. */
@@ -73,41 +90,44 @@ export class ResultRecords {
     return path === undefined ? null : this.#output.hostPath(path);
   }
 
-  /** The lines that hold this attempt, as of the last update of the tables. */
-  linesOf({ item, epoch, token }: Attempt): TableLine[] {
-    const lines = (this.#tables ?? this.updateTables()).linesOf(item, epoch);
-    return lines.filter((line) => line.token === token);
+  /** The lines of tables that hold this attempt. */
+  linesOf({ item, epoch, token }: Attempt, status: Status): TableLine[] {
+    return this.#tables[status].linesOf(item, epoch).filter((line) => line.token === token);
   }
 
-  updateTables(): TableIndex {
-    this.#tables ??= new TableIndex(this.#output);
-    this.#tables.update();
-    return this.#tables;
+  /** Makes the next search of the tables see what was appended. */
+  expireTables(): void {
+    for (const tables of Object.values(this.#tables)) tables.expire();
   }
 
-  #inTables(attempt: Attempt): Result | null {
-    for (const line of this.linesOf(attempt)) {
+  #published(attempt: Attempt, status: Status): Result | null {
+    return this.#inTables(attempt, status) ?? this.#inFile(attempt, fileOf(attempt, status));
+  }
+
+  #inTables(attempt: Attempt, status: Status): Result | null {
+    for (const line of this.linesOf(attempt, status)) {
       const record = line.read();
       if (record?.item === attempt.item) return record;
     }
     return null;
   }
 
-  #inFiles(attempt: Attempt, status: EndedItem['status']): Result | null {
+  #inFile({ epoch, token }: Attempt, path: string): Result | null {
+    const record = readResultFile(this.#output, path);
+    return record?.epoch === epoch && record.token === token ? record : null;
+  }
+
+  #inFiles(attempt: Attempt, status: Status): Result | null {
     const { item, epoch, token } = attempt;
-    const read = (path: string): Result | null => {
-      const record = readResultFile(this.#output, path);
-      return record?.epoch === epoch && record.token === token ? record : null;
-    };
-    const published = status === 'done' ? outputLayout.result(item) : outputLayout.failure(item);
+    const published = fileOf(attempt, status);
     const stages = [epoch, ''].map((owner) => new StageLayout(owner).sealed(item, token));
     // In the order in which a record moves, so that no move between two reads hides it.
     const places =
       status === 'done'
         ? [...stages, published, outputLayout.replaced(item, attempt)]
         : [published];
-    let record = read(published);
-    for (const path of places) record ??= this.#isListed(path) ? read(path) : null;
+    let record: Result | null = null;
+    for (const path of places) record ??= this.#isListed(path) ? this.#inFile(attempt, path) : null;
     return record;
   }
 

@@ -88,6 +88,8 @@ interface Source {
 
 export class ResultRows {
   readonly records: ResultRecords;
+  /** What some row lacks: because an option was off, or because its record was not visible. */
+  readonly omitted = new Set<'lastLines' | 'fields' | 'record'>();
   readonly #options: ResultsOptions;
   readonly #lastLines: LastLines;
 
@@ -99,25 +101,31 @@ export class ResultRows {
 
   /** For an item that may have ended since the last call. */
   of(ended: EndedItem): ItemResult {
-    if (this.records.linesOf(ended).length === 0) this.records.updateTables();
-    return this.ofIndexed(ended);
+    if (this.records.linesOf(ended, ended.status).length === 0) this.records.expireTables();
+    return this.#rowOf(ended, true);
   }
 
-  /** For an item that had ended before the last `records.updateTables()`. */
+  /** For an item that had ended before the last `records.expireTables()`. */
   ofIndexed(ended: EndedItem): ItemResult {
+    return this.#rowOf(ended, ended.state.phase === 'committing');
+  }
+
+  #rowOf(ended: EndedItem, isThorough: boolean): ItemResult {
     let record: ReturnType<ResultRecords['ofEnded']> | undefined;
     const source: Source = {
-      table: this.records.linesOf(ended)[0]?.path,
+      table: this.records.linesOf(ended, ended.status)[0]?.path,
       read: () => {
-        if (record === undefined) record = this.records.ofEnded(ended);
+        if (record === undefined) record = this.records.ofEnded(ended, isThorough);
+        if (record === 'unseen') this.omitted.add('record');
         return record === 'unseen' ? null : record;
       },
     };
     const path = this.#pathOf(ended, source);
     const row = endedResult(ended);
     const lastLine = path === null ? row.lastLine : this.#lastLineOf(ended, source);
-    if (this.#options.fields !== true) return Object.assign(row, { lastLine, path });
-    return { fields: path === null ? [] : this.#fieldsOf(ended, source), ...row, lastLine, path };
+    const fields = path === null ? [] : this.#fieldsOf(ended, source);
+    Object.assign(row, { lastLine, path });
+    return this.#options.fields === true ? { fields, ...row } : row;
   }
 
   #pathOf({ item, status, state, ending }: EndedItem, { table, read }: Source): string | null {
@@ -146,6 +154,7 @@ export class ResultRows {
     const { last: noted, result } = ending;
     const isSilent = result.stdout.bytes === 0 && (status === 'done' || result.stderr.bytes === 0);
     const isKnown = isSilent || (noted !== undefined && status === 'done');
+    if (!isKnown && this.#options.lastLines === false) this.omitted.add('lastLines');
     const mayRead = this.#options.lastLines !== false || table !== undefined;
     const record = !isKnown && mayRead ? read() : null;
     if (record === null) return noted ?? '';
@@ -156,7 +165,9 @@ export class ResultRows {
   /** The ledger's line is cut, but its beginning often shows that the record need not be read. */
   #fieldsOf({ status, ending }: EndedItem, { read }: Source): readonly ResultField[] {
     const isText = status === 'done' && /^\s*[^\s{]/.test(ending?.last ?? '');
-    const record = isText || ending?.result.stdout.bytes === 0 ? null : read();
+    if (isText || ending?.result.stdout.bytes === 0) return [];
+    if (this.#options.fields !== true) this.omitted.add('fields');
+    const record = this.#options.fields === true ? read() : null;
     return record === null ? [] : this.#lastLines.fieldsOf(record);
   }
 }

@@ -3,7 +3,7 @@
  * text, and an update reads only what was appended.
  */
 import type { SharedDirectory } from '../../ports/directory.ts';
-import { isTableName, outputLayout, stageOwnerOf } from '../../records/output-layout.ts';
+import { isTableName, stageOwnerOf } from '../../records/output-layout.ts';
 import { linesOfTable, openResult, TABLE_BYTES_MAX, type Result } from '../../records/result.ts';
 
 export type TableFiles = Pick<SharedDirectory, 'listFresh' | 'readFresh' | 'readPart'>;
@@ -41,37 +41,47 @@ export interface TableLine {
 
 export class TableIndex {
   readonly #files: TableFiles;
+  readonly #folder: string;
   readonly #tables: Table[] = [];
   readonly #pages: Float64Array[] = [];
   /** The last line of each bucket, plus 1. */
   readonly #buckets = new Uint32Array(BUCKETS);
   #lines = 0;
+  #isExpired = true;
 
-  constructor(files: TableFiles) {
+  constructor(files: TableFiles, folder: string) {
     this.#files = files;
+    this.#folder = folder;
   }
 
-  update(): void {
+  /** Makes the next search begin with an update. */
+  expire(): void {
+    this.#isExpired = true;
+  }
+
+  #update(): void {
     const known = new Set(this.#tables.map(({ path }) => path));
-    for (const folder of [outputLayout.results, outputLayout.failures])
-      for (const name of this.#files.listFresh(folder) ?? []) {
-        const path = `${folder}/${name}`;
-        if (!isTableName(name) || known.has(path)) continue;
-        const window = { offset: 0, bytes: Buffer.alloc(0) };
-        this.#tables.push({ path, number: this.#tables.length, indexedBytes: 0, window });
-      }
+    for (const name of this.#files.listFresh(this.#folder) ?? []) {
+      const path = `${this.#folder}/${name}`;
+      if (!isTableName(name) || known.has(path)) continue;
+      const window = { offset: 0, bytes: Buffer.alloc(0) };
+      this.#tables.push({ path, number: this.#tables.length, indexedBytes: 0, window });
+    }
     for (const table of this.#tables) this.#scan(table);
+    this.#isExpired = false;
   }
 
   /** The lines of an item as of the last update, the last one first. With `epoch`, only that job's. */
   linesOf(item: string, epoch = ''): TableLine[] {
+    if (this.#isExpired) this.#update();
     const lines: TableLine[] = [];
+    const key = shortKeyOf(item);
     for (let line = (this.#buckets[bucketOf(item)] ?? 0) - 1; line >= 0;) {
       const page = this.#pages[Math.floor(line / PAGE_LINES)] as Float64Array;
       const start = (line % PAGE_LINES) * FIELDS;
       const field = (name: keyof typeof FIELD): number => page[start + FIELD[name]] as number;
       const table = this.#tables[field('table')] as Table;
-      if (field('key') === shortKeyOf(item) && table.path.includes(`/${stageOwnerOf(epoch)}`)) {
+      if (field('key') === key && table.path.includes(`/${stageOwnerOf(epoch)}`)) {
         const read = (): Result | null => this.#read(table, field('offset'), field('bytes'));
         lines.push({ path: table.path, token: field('token'), read });
       }

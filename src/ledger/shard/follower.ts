@@ -8,8 +8,14 @@
  */
 import type { ItemState, Operation } from '../../records/items/item.ts';
 import type { Transaction } from '../../records/record-kinds.ts';
-import { endingsBetween, endingsOf, type Ending } from '../endings.ts';
-import type { ShardState } from '../rules/ledger.ts';
+import {
+  endingsBetween,
+  endingsOf,
+  mentionsAny,
+  type Ending,
+  type EndingsQuery,
+} from '../endings.ts';
+import { emptyShard, type ShardState } from '../rules/ledger.ts';
 import { hasResult, isSelected } from '../rules/selection.ts';
 import type { ReaderContext } from '../types.ts';
 import { ShardReader } from './reader.ts';
@@ -45,6 +51,10 @@ export interface ShardPosition {
   readonly isAllCurrent: boolean;
 }
 
+interface Options extends Pick<EndingsQuery, 'mentioning'> {
+  readonly position?: ShardPosition | undefined;
+}
+
 const START: ShardPosition = { number: 0, selection: 0, isAllCurrent: true };
 
 /** These operations neither end an item nor change one that has ended. */
@@ -68,19 +78,34 @@ export class ShardFollower {
   readonly #priors = new Map<string, ItemState | undefined>();
   /** The last ending of each item in the transactions that were read since the position. */
   readonly #endings = new Map<string, Ending>();
-  /** Set by a snapshot beyond the position. `before` is null if the position was never read. */
-  #skipped: { readonly until: number; readonly before: ShardState | null } | null = null;
+  /** The numbers of those transactions. */
+  readonly #applied = new Set<number>();
+  /**
+   * Set if transactions may have been skipped. `before` is the state that precedes them, or null if
+   * the position itself was skipped.
+   */
+  #skipped: { readonly before: ShardState | null } | null = null;
+  readonly #mentioning: EndingsQuery['mentioning'];
 
-  constructor(context: ReaderContext, shard: number, position = START) {
+  constructor(
+    context: ReaderContext,
+    shard: number,
+    { position = START, mentioning }: Options = {},
+  ) {
     this.#context = context;
     this.#position = position;
+    this.#mentioning = mentioning;
+    if (position.number === 0)
+      this.#skipped = { before: emptyShard(context.epoch, shard, context.shards) };
     const listeners: Partial<ReaderContext> = {
       beforeApply: (transaction, state) => {
         context.beforeApply?.(transaction, state);
         if (transaction.number > this.#position.number) this.#noteTransaction(transaction, state);
       },
       onSnapshotLoaded: (before, after) => {
-        if (after.number > this.#position.number) this.#noteSnapshot(before, after);
+        const { number } = this.#position;
+        if (after.number > number)
+          this.#skipped ??= { before: before.number >= number ? before : null };
       },
     };
     this.#reader = new ShardReader({ ...context, ...listeners }, shard);
@@ -110,7 +135,17 @@ export class ShardFollower {
       reported.add(ending.item);
       yield this.#ended(ending.item, state, ending);
     }
-    yield* this.#skipped?.before === null ? this.#restated(reported) : this.#compared(reported);
+    const others =
+      this.#skipped?.before === null ? this.#restated(reported) : this.#compared(reported);
+    let isChecked = false;
+    for (const change of others) {
+      const lacksEnding = change.kind === 'ended' && change.state.cancelled !== true;
+      if (lacksEnding && change.status === 'done' && this.#mentioning !== undefined) continue;
+      // Damage can hide an ending from the search of a transaction's bytes. This reading throws then.
+      if (lacksEnding && !isChecked) for (const _ of this.#skippedEndings(true));
+      isChecked ||= lacksEnding;
+      yield change;
+    }
     this.skip();
   }
 
@@ -121,11 +156,15 @@ export class ShardFollower {
     this.#position = { number, selection, isAllCurrent: earlier + setAside.size === 0 };
     this.#priors.clear();
     this.#endings.clear();
+    this.#applied.clear();
     this.#skipped = null;
   }
 
   #noteTransaction(transaction: Transaction, { items }: ShardState): void {
-    for (const ending of endingsOf(transaction)) this.#endings.set(ending.item, ending);
+    const isWanted = this.#mentioning && mentionsAny(this.#mentioning);
+    for (const ending of endingsOf(transaction))
+      if (isWanted?.(JSON.stringify(ending)) !== false) this.#endings.set(ending.item, ending);
+    this.#applied.add(transaction.number);
     if (this.#skipped !== null) return;
     for (const operation of transaction.operations) {
       if (!('item' in operation) || UNREPORTED.has(operation.kind)) continue;
@@ -135,18 +174,22 @@ export class ShardFollower {
     }
   }
 
-  #noteSnapshot(replaced: ShardState, { number: until }: ShardState): void {
-    const before = replaced.number >= this.#position.number ? replaced : null;
-    this.#skipped = { before, ...this.#skipped, until };
-  }
-
   *#newEndings(): Generator<Ending> {
-    if (this.#skipped !== null) yield* this.#stored(this.#position.number, this.#skipped.until);
     yield* this.#endings.values();
+    yield* this.#skippedEndings();
   }
 
-  #stored(after: number, until: number): Generator<Ending> {
-    return endingsBetween(this.#context.ports.directory, this.state, { after, until });
+  #skippedEndings(checksAll = false): Iterable<Ending> {
+    const isKnown = (number: number): boolean => this.#applied.has(number);
+    const after = this.#position.number;
+    let until = this.state.number;
+    while (isKnown(until)) until -= 1;
+    if (until === after) return [];
+    return this.#stored({ after, until, isKnown, checksAll, mentioning: this.#mentioning });
+  }
+
+  #stored(query: EndingsQuery): Iterable<Ending> {
+    return endingsBetween(this.#context.ports.directory, this.state, query);
   }
 
   /** The state of the item, if this is the ending that counts. */
@@ -208,7 +251,7 @@ export class ShardFollower {
     }
     if (failed.size === 0) return;
     // An item can fail without an ending, so only an older ending shows that a failure is not new.
-    for (const ending of this.#stored(0, this.#position.number)) {
+    for (const ending of this.#stored({ after: 0, until: this.#position.number, mentioning: [] })) {
       if (failed.get(ending.item)?.grants === ending.token) failed.delete(ending.item);
       if (failed.size === 0) return;
     }

@@ -10,7 +10,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { ItemResult } from '../../../src/job/results/item-result.ts';
 import { isCoordination } from '../../../src/job/locate.ts';
 import { readResults } from '../../../src/index.ts';
-import { latestOfEach } from '../../../src/cli/commands/results.ts';
+import { listingOf } from '../../../src/job/results/listing.ts';
 import { mostSevere } from '../../../src/cli/flags/exit-statuses.ts';
 import { parse } from '../../../src/cli/flags/parse.ts';
 import { placementOf } from '../../../src/site/launcher.ts';
@@ -227,8 +227,9 @@ export const inProcess = (): Product => {
     results: async ({ output }) => {
       const all: ItemResult[] = [];
       for await (const result of readResults({ output })) all.push(result);
-      return latestOfEach(all).flatMap(({ status, lastLine, current }) =>
-        status === 'done' || status === 'failed' ? [{ status, output: lastLine, current }] : [],
+      return [...listingOf(all, { areMarked: true }).latest()].flatMap(
+        ({ status, lastLine, current }) =>
+          status === 'done' || status === 'failed' ? [{ status, output: lastLine, current }] : [],
       );
     },
   };

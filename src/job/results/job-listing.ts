@@ -1,0 +1,193 @@
+/** Makes the listing of a job from its ledger, or takes the one that an earlier reader has stored. */
+import { basename } from 'node:path';
+import { LedgerFollower } from '../../ledger/follower.ts';
+import type { ItemTable } from '../../ledger/rules/item-table.ts';
+import { shardOf, type ShardState } from '../../ledger/rules/ledger.ts';
+import { readSources } from '../../ledger/selection/source-catalog.ts';
+import { hasEnded } from '../../ledger/shard/follower.ts';
+import { noteItem } from '../../ports/reading-progress.ts';
+import type { ItemState } from '../../records/items/item.ts';
+import type { Transaction } from '../../records/record-kinds.ts';
+import type { ResultsPlace } from '../locate.ts';
+import type { JobReader } from '../open.ts';
+import type { ItemResult, ResultsOptions } from './item-result.ts';
+import { ListingBuilder, type Listing } from './listing.ts';
+import { mayHaveNamesakes } from './namesakes.ts';
+import { endedResult, resultOf, ResultRows } from './rows.ts';
+import { readStoredListing, storeListing } from './stored-listing.ts';
+
+type Choice = (items: ItemTable) => Iterable<readonly [string, ItemState]>;
+
+/**
+ * The options of `readResults`, for a job that `placeOfResults` has found. A listing has at least the
+ * rows that they ask for.
+ */
+export interface ListOptions extends ResultsPlace, Omit<ResultsOptions, keyof ResultsPlace> {
+  /** Of the done items, none is needed. */
+  readonly failedOnly?: boolean;
+  /** Only items with one of these texts in a name, value or key are needed, without `path`. */
+  readonly mentioning?: readonly string[];
+  /** Without `unfinished`: given the ended rows, chooses open items that are needed all the same. */
+  readonly alsoOpen?: (ended: Iterable<ItemResult>) => Choice;
+  /** Called for each transaction after the newest snapshots. */
+  readonly onTransaction?: (transaction: Transaction) => void;
+  /** A stored listing has every last line, so it is not used if some must be empty. */
+  readonly ignoresStored?: boolean;
+  /** A listing with fewer rows is not stored. */
+  readonly storedRowsMin?: number;
+}
+
+/** The ledger of a smaller job is read in a second or two. */
+export const STORED_ROWS_MIN = 20_000;
+/** Searching the endings for more names than this costs more than parsing them. */
+const MENTIONS_MAX = 32;
+
+/** The hosts of the live masters, by incarnation. */
+const liveHosts = async (job: JobReader): Promise<ReadonlyMap<string, string>> => {
+  const { members } = await job.members();
+  const live = job.view.members.filter((_, rank) => members[rank]?.alive === true);
+  return new Map(live.map(({ incarnation, host }) => [incarnation, host]));
+};
+
+const mayHaveOpen = ({ pending, leased, setAside }: ShardState): boolean =>
+  pending.size + leased.size + setAside.size > 0;
+
+/** The last parts of the names and origins of files. Every namesake has one of them too. */
+const fileNamesOf = (rows: Iterable<ItemResult>): Set<string> => {
+  const names = new Set<string>();
+  for (const row of rows)
+    for (const text of mayHaveNamesakes(row) ? [row.name, row.origin] : [])
+      if (text !== null) names.add(basename(text));
+  return names;
+};
+
+/** One pass over the ledger. */
+class Reading {
+  readonly builder = new ListingBuilder();
+  readonly rows: ResultRows;
+  states: readonly ShardState[] = [];
+  readonly #job: JobReader;
+  readonly #options: ListOptions;
+
+  constructor(job: JobReader, options: ListOptions) {
+    this.#job = job;
+    this.#options = options;
+    this.rows = new ResultRows(options);
+  }
+
+  async addEnded(mentioning: readonly string[] | undefined): Promise<this> {
+    const { onTransaction: applied } = this.#options;
+    const follower = new LedgerFollower(this.#job.ports, { mentioning, applied });
+    let shard: ShardState | undefined;
+    let total: number | undefined;
+    for await (const change of follower.changes()) {
+      if (change.kind !== 'ended') continue;
+      if (shard === undefined || shardOf(change.item, shard.shards) !== shard.shard) {
+        const states = follower.states();
+        shard = states[shardOf(change.item, states.length)] as ShardState;
+        // Keys are digests, so the shards are about equally full.
+        total ??= states.length * (shard.items.done.items + shard.failed.size);
+        this.rows.records.expireTables();
+      }
+      const isBare = this.#options.mentioning !== undefined;
+      const row = isBare ? endedResult(change) : this.rows.ofIndexed(change);
+      this.#add(shard, row, change.state, change.ending?.result.watchedNs);
+      noteItem('reading the job', this.builder.count, mentioning === undefined ? total : undefined);
+    }
+    this.states = follower.states();
+    return this;
+  }
+
+  /** Adds the open items that are asked for, and those that can change what another row says. */
+  async addOpen(): Promise<void> {
+    const { builder, states } = this;
+    const { unfinished = false, mentioning, alsoOpen } = this.#options;
+    if (!states.some(mayHaveOpen)) return;
+    const isHeld = unfinished && states.some(({ leased }) => leased.size > 0);
+    const hosts = isHeld ? await liveHosts(this.#job) : null;
+    const added = new Set<string>();
+    const add = (choose: Choice): void => {
+      for (const shard of states)
+        for (const [item, state] of choose(shard.items)) {
+          if (hasEnded(state) || state.phase === 'withdrawn' || added.has(item)) continue;
+          if (!unfinished) added.add(item);
+          // An item whose master is dead waits for another master.
+          const host = state.phase === 'leased' ? hosts?.get(state.owner) : undefined;
+          const status = host === undefined ? 'waiting' : 'running';
+          const { selection } = shard;
+          this.#add(shard, resultOf(item, { status, host, path: null, state, selection }), state);
+          noteItem('reading the job', builder.count);
+        }
+    };
+    if (unfinished) return add((items) => (mentioning ? openMentioning(items, mentioning) : items));
+    if (alsoOpen !== undefined) add(alsoOpen(builder.rows()));
+    if (!builder.mayHaveNamesakes) return;
+    const names = fileNamesOf(builder.rows());
+    add((items) => openNamed(items, names));
+  }
+
+  #add({ shard, items }: ShardState, row: ItemResult, state: ItemState, watchedNs?: string): void {
+    // Equal rows are in the order of the ledger: by shard, and there the done items last.
+    const within =
+      state.phase === 'done' ? 2 ** 32 + items.done.find(row.item) : this.builder.count;
+    this.builder.add({
+      row,
+      rank: shard * 2 ** 33 + within,
+      selection: state.selection ?? 0,
+      watchedNs: state.watchedNs ?? watchedNs ?? null,
+    });
+  }
+}
+
+function* openMentioning(items: ItemTable, texts: readonly string[]): ReturnType<Choice> {
+  for (const entry of items)
+    if (!hasEnded(entry[1]) && texts.some((text) => JSON.stringify(entry).includes(text)))
+      yield entry;
+}
+
+function* openNamed(items: ItemTable, names: ReadonlySet<string>): ReturnType<Choice> {
+  for (const entry of items)
+    if ([entry[1].name, entry[1].origin].some((text) => names.has(basename(text ?? ''))))
+      yield entry;
+}
+
+/** The failed items, and the done items that may be their namesakes. */
+const readFailed = async (job: JobReader, options: ListOptions): Promise<Reading> => {
+  const failed = await new Reading(job, options).addEnded([]);
+  if (!failed.builder.mayHaveNamesakes) return failed;
+  failed.states = [];
+  const names = [...fileNamesOf(failed.builder.rows())];
+  return new Reading(job, options).addEnded(names.length > MENTIONS_MAX ? undefined : names);
+};
+
+export const listingOfJob = async (job: JobReader, options: ListOptions): Promise<Listing> => {
+  const { fields = false, unfinished = false, mentioning } = options;
+  const { roots } = await readSources(job.ports, job.view.epoch);
+  const needed = { roots, fields, unfinished: unfinished || options.alsoOpen !== undefined };
+  const usesStored = options.onTransaction === undefined && options.ignoresStored !== true;
+  const stored = usesStored ? await readStoredListing(job, needed) : null;
+  if (stored !== null) return stored;
+  // The columns of fields come from all items.
+  const skipsDone = options.failedOnly === true && !fields && !needed.unfinished;
+  const reading = skipsDone
+    ? await readFailed(job, options)
+    : await new Reading(job, options).addEnded(mentioning);
+  await reading.addOpen();
+  const { builder, rows, states } = reading;
+  const listing = builder.finish(fields, roots);
+  const isWhole = !skipsDone && mentioning === undefined && !rows.omitted.has('lastLines');
+  // Without a new transaction, a record can still be published, and a running item can lose its master.
+  const isFinal =
+    !rows.omitted.has('record') &&
+    states.every(
+      ({ committing, leased }) => committing.size + (unfinished ? leased.size : 0) === 0,
+    );
+  if (isWhole && isFinal && builder.count >= (options.storedRowsMin ?? STORED_ROWS_MIN))
+    await storeListing(job, listing, {
+      roots,
+      states,
+      fields: !rows.omitted.has('fields'),
+      unfinished: unfinished || !states.some(mayHaveOpen),
+    });
+  return listing;
+};

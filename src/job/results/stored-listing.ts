@@ -1,0 +1,124 @@
+/**
+ * Keeps the listing of a large job in `derived/`, so that the next reader need not read the ledger.
+ *
+ *   header line   flockstep-listing-v1, sealed; names the last transaction of each shard
+ *   contents      compressed JSON: the marks, the samples, and the sizes of each run's blocks
+ *   blocks        of all runs, as sorted-rows.ts makes them
+ *
+ * The file is used only while no shard has a later transaction, and only if all its bytes fit their
+ * digest. A failure to read or to write it is no error.
+ */
+import { createHash } from 'node:crypto';
+import { statSync } from 'node:fs';
+import { dirname } from 'node:path';
+import { deflateRawSync, inflateRawSync } from 'node:zlib';
+import type { ShardState } from '../../ledger/rules/ledger.ts';
+import { listInJob } from '../../ledger/selection/selections.ts';
+import { contentDigest } from '../../records/content.ts';
+import { openRecord, sealedDigest, sealRecord } from '../../records/envelope.ts';
+import { isFlockstepError } from '../../records/errors.ts';
+import { STORED_LISTING, type StoredListing } from '../../records/generated/stored-listing.ts';
+import { layout } from '../../records/layout.ts';
+import {
+  RECORD_BYTES_MAX,
+  SNAPSHOT_BYTES_MAX,
+  TRANSACTION_BYTES_MAX,
+} from '../../records/limits.ts';
+import type { Sources } from '../../records/record-kinds.ts';
+import { highestNumber, segmentStart, TRANSACTION_NAME } from '../../records/segment.ts';
+import type { JobReader } from '../open.ts';
+import { Listing, type ListingParts } from './listing.ts';
+import { ROW_KEYS, type Status } from './sorted-rows.ts';
+
+interface Contents extends Required<Pick<ListingParts, 'marks' | 'samples'>> {
+  readonly runs: readonly { readonly status: Status; readonly sizes: readonly number[] }[];
+}
+
+/** What a listing holds, or what a reader needs of it. */
+export interface Scope extends Pick<StoredListing, 'fields' | 'unfinished'> {
+  readonly roots: Sources['roots'];
+}
+
+const basisOf = ({ roots }: Scope): string =>
+  contentDigest(Buffer.from(JSON.stringify([ROW_KEYS, roots])));
+
+const isUnchanged = ({ directory, view }: JobReader, shards: StoredListing['shards']): boolean =>
+  shards.every(({ segment, number, last }, shard) => {
+    const folder = layout.segment(view.epoch, shard, segment);
+    const names = directory.listFresh(folder);
+    if (names === null || highestNumber(names, TRANSACTION_NAME) > number) return false;
+    // The name of a segment is random, so it identifies the transaction before it.
+    if (number < segmentStart(segment)) return true;
+    const bytes = directory.readFresh(`${folder}/${number}.json`, TRANSACTION_BYTES_MAX);
+    return bytes !== null && sealedDigest(bytes) === last;
+  });
+
+const ignoreFailure = (error: unknown): null => {
+  if (isFlockstepError(error)) return null;
+  throw error;
+};
+
+const read = async (job: JobReader, needed: Scope): Promise<Listing | null> => {
+  const { directory, view } = job;
+  const path = layout.listing(view.epoch);
+  const names = await listInJob(directory, view.epoch, dirname(path));
+  if (names?.some((name) => path.endsWith(`/${name}`)) !== true) return null;
+  const beginning = directory.readPart(path, 0, RECORD_BYTES_MAX) ?? new Uint8Array();
+  const line = beginning.subarray(0, beginning.indexOf(0x0a) + 1);
+  const opened = openRecord(line, STORED_LISTING);
+  if (!opened.ok) return null;
+  const { basis, fields, unfinished, shards, contentsBytes, sha256 } = opened.value;
+  if ((needed.fields && !fields) || (needed.unfinished && !unfinished)) return null;
+  if (basis !== basisOf(needed) || !isUnchanged(job, shards)) return null;
+  const body = directory.readPart(path, line.length, SNAPSHOT_BYTES_MAX);
+  if (body === null || contentDigest(body) !== sha256) return null;
+  let offset = 0;
+  const take = (size: number): Uint8Array => body.subarray(offset, (offset += size));
+  const contents = JSON.parse(inflateRawSync(take(contentsBytes)).toString()) as Contents;
+  const runs = contents.runs.map(({ status, sizes }) => ({ status, blocks: sizes.map(take) }));
+  const samples = contents.samples.map((row) => (needed.fields ? row : { ...row, fields: [] }));
+  return new Listing({ marks: contents.marks, runs, samples, hasFields: needed.fields });
+};
+
+/** Null unless a listing is stored that is whole, up to date and has what is needed. */
+export const readStoredListing = (job: JobReader, needed: Scope): Promise<Listing | null> =>
+  read(job, needed).catch(ignoreFailure);
+
+interface Basis extends Scope {
+  readonly states: readonly ShardState[];
+}
+
+const store = async (job: JobReader, listing: Listing, about: Basis): Promise<void> => {
+  const { directory, view } = job;
+  const shards = about.states.map(({ segment, number, last }) => ({ segment, number, last }));
+  // The owner of the job may be unable to remove what another user creates in it.
+  const isOwn = statSync(directory.root, { throwIfNoEntry: false })?.uid === process.geteuid?.();
+  if (!isOwn || !isUnchanged(job, shards)) return;
+  const { runs, marks } = listing.parts;
+  const contents: Contents = {
+    marks,
+    samples: listing.samples(),
+    runs: runs.map(({ status, blocks }) => ({ status, sizes: blocks.map(({ length }) => length) })),
+  };
+  const packed = deflateRawSync(JSON.stringify(contents));
+  const parts = [packed, ...runs.flatMap(({ blocks }) => blocks)];
+  const sum = createHash('sha256');
+  for (const part of parts) sum.update(part);
+  const header = sealRecord({
+    schema: STORED_LISTING.schema,
+    basis: basisOf(about),
+    fields: about.fields,
+    unfinished: about.unfinished,
+    shards,
+    contentsBytes: packed.length,
+    sha256: sum.digest('hex'),
+  });
+  // Making the samples takes seconds, and a job that was removed meanwhile must not reappear.
+  if (!isUnchanged(job, shards)) return;
+  await directory.makeDirectory(dirname(layout.listing(view.epoch)));
+  await directory.replace(layout.listing(view.epoch), Buffer.concat([header, ...parts]));
+};
+
+/** `listing` must hold every ended item of `states`. */
+export const storeListing = async (job: JobReader, listing: Listing, about: Basis): Promise<void> =>
+  void (await store(job, listing, about).catch(ignoreFailure));

@@ -1,0 +1,27 @@
+/**
+ * Tells the command line how the reading of a job advances. Reading is mostly synchronous, so a timer
+ * could not show it.
+ */
+export interface ReadingListener {
+  /** A file, or a part of it, was read. */
+  onRead(path: string, bytes: number): void;
+  /** `action` names a pass over the items, such as "exporting". `total` may be an estimate. */
+  onItems(action: string, count: number, total?: number): void;
+}
+
+export const readingProgress: { listener: ReadingListener | null } = { listener: null };
+
+const ITEMS_PER_NOTE = 256;
+
+/** Call this for each item of a pass. */
+export const noteItem = (action: string, count: number, total?: number): void => {
+  if (count % ITEMS_PER_NOTE === 0) readingProgress.listener?.onItems(action, count, total);
+};
+
+export function* withProgress<T>(action: string, items: Iterable<T>, total?: number): Generator<T> {
+  let count = 0;
+  for (const item of items) {
+    noteItem(action, ++count, total);
+    yield item;
+  }
+}
