@@ -50,7 +50,11 @@ const recordOf = (epoch: string, lease: Lease): Buffer => {
     stderr: NO_OUTPUT,
   };
   const result = { ...end, stdoutBase64: output.toString('base64'), stderrBase64: '' };
-  const where = { host: `node${durationMs % 16}`, worker: durationMs % 7, startedAt: Date.now() };
+  const where = {
+    host: `node${durationMs % 16}`,
+    worker: 1 + (durationMs % 7),
+    startedAt: Date.now(),
+  };
   const attempt = { ...end, ...where, attempts: 1, usage: { cpuMs: durationMs } };
   return Buffer.from(buildResult({ epoch, lease, result, attempt, files: [] }));
 };

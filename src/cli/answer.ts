@@ -95,9 +95,11 @@ const isFirstWithLine = ({ values, command }: Parsed): boolean => {
   return (values.rank ?? rank ?? 0) === 0;
 };
 
-/** A master shows its own progress. */
+/** A master shows its own progress, and a parent process that of its child. */
 const readsFromOutside = ({ command: { name }, values }: Parsed): boolean =>
-  values.quiet !== true && (values['dry-run'] === true || (name in COMMANDS && name !== 'agent'));
+  values.quiet !== true &&
+  values.parent === undefined &&
+  (values['dry-run'] === true || (name in COMMANDS && name !== 'agent'));
 
 const codeOf = async (words: readonly string[]): Promise<number> => {
   tolerateClosedPipes();

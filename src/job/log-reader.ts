@@ -15,10 +15,13 @@ import { LineSplitter } from '../words/lines.ts';
 import {
   indexPathOf,
   parseIndex,
+  queryOfItem,
+  type IndexQuery,
   UNINDEXED_BYTES,
   type ByteRange,
   type ParsedIndex,
 } from '../records/log-index.ts';
+import { readingProgress } from '../ports/reading-progress.ts';
 
 type StartRecord = Extract<LogRecord, { kind: 'start' }>;
 type EndRecord = Extract<LogRecord, { kind: 'end' }>;
@@ -136,12 +139,12 @@ export function* extractLatest(
 }
 
 /** A log without a readable index is one gap. */
-export const readIndex = (logPath: string): ParsedIndex => {
+export const readIndex = (logPath: string, query: IndexQuery): ParsedIndex => {
   try {
-    return parseIndex(readLines(indexPathOf(logPath), WHOLE));
+    return parseIndex(readLines(indexPathOf(logPath), WHOLE), query);
   } catch (error) {
     if (!isFlockstepError(error)) throw error;
-    return parseIndex([]);
+    return parseIndex([], query);
   }
 };
 
@@ -156,28 +159,40 @@ const sizeOf = (path: string): number => {
 /** Reads single items through the indexes of the logs. It reports only damage in the parts it reads. */
 export class IndexedLogs {
   private readonly logs: string;
-  private readonly indexes: ReadonlyMap<string, ParsedIndex>;
+  /** The indexes for the item that was asked for last. */
+  private last: { item: string; indexes: ReadonlyMap<string, ParsedIndex> } | null = null;
 
   constructor(directory: string, epoch: string) {
-    const logs = `${directory}/${layout.logs(epoch)}`;
-    this.logs = logs;
-    this.indexes = new Map(listLogs(logs).map((file) => [file, readIndex(`${logs}/${file}`)]));
+    this.logs = `${directory}/${layout.logs(epoch)}`;
+  }
+
+  private read(query: IndexQuery): Map<string, ParsedIndex> {
+    const { logs } = this;
+    return new Map(listLogs(logs).map((file) => [file, readIndex(`${logs}/${file}`, query)]));
+  }
+
+  private indexesOf(item: string): ReadonlyMap<string, ParsedIndex> {
+    if (this.last?.item !== item) this.last = { item, indexes: this.read(queryOfItem(item)) };
+    return this.last.indexes;
   }
 
   /** False if all logs are too small for an index, or if a larger one has none. */
-  isIndexed(): boolean {
-    const without = [...this.indexes].filter(([, { items }]) => items.size === 0);
+  private areIndexed(indexes: ReadonlyMap<string, ParsedIndex>): boolean {
+    const without = [...indexes].filter(([, { gaps }]) => gaps.at(-1)?.from === 0);
     return (
-      without.length < this.indexes.size &&
+      without.length < indexes.size &&
       without.every(([file]) => sizeOf(`${this.logs}/${file}`) <= UNINDEXED_BYTES)
     );
   }
 
-  /** Every item that was started, with the masters that ran it. */
-  started(): Map<string, { name: string | null; incarnations: string[] }> {
+  /** The wanted items that were started, with the masters that ran them. Null without indexes. */
+  started(query: IndexQuery): Map<string, { name: string | null; incarnations: string[] }> | null {
+    const indexes = this.read(query);
+    if (!this.areIndexed(indexes)) return null;
     const started = new Map<string, { name: string | null; incarnations: string[] }>();
-    for (const [file, { items, gaps }] of this.indexes) {
+    for (const [file, { items, gaps }] of indexes) {
       const note = (item: string, name: string | null): void => {
+        if (!query.isWanted(item, name)) return;
         const known = started.get(item) ?? { name, incarnations: [] };
         known.name ??= name;
         known.incarnations.push(incarnationOf(file));
@@ -193,7 +208,7 @@ export class IndexedLogs {
   }
 
   hadLeftovers({ item, token }: Pick<StartRecord, 'item' | 'token'>): boolean {
-    return [...this.indexes.values()].some(
+    return [...this.indexesOf(item).values()].some(
       ({ items }) => items.get(item)?.leftoversKilled.includes(token) === true,
     );
   }
@@ -201,7 +216,7 @@ export class IndexedLogs {
   /** Like `extractLog`, for the item with this key. */
   *entriesOf(item: string): Iterable<LogEntry> {
     const parts = new Map<string, readonly ByteRange[]>();
-    for (const [file, { items, gaps }] of this.indexes) {
+    for (const [file, { items, gaps }] of this.indexesOf(item)) {
       const own = items.get(item)?.ranges ?? [];
       const ranges = [...own, ...gaps].toSorted((a, b) => a.from - b.from);
       parts.set(file, this.holds(file, own, item) ? ranges : WHOLE);
@@ -324,6 +339,7 @@ function* splitLines(descriptor: number, path: string, { from, to }: ByteRange):
       path,
     );
     if (count === 0) return;
+    readingProgress.listener?.onRead(path, count);
     position += count;
     splitter.push(chunk.subarray(0, count));
     yield* lines.splice(0);

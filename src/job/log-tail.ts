@@ -6,6 +6,7 @@
  */
 import type { LogRecord } from '../records/generated/log-record.ts';
 import { parseRecord, readIndex, readLines } from './log-reader.ts';
+import { queryOfItem } from '../records/log-index.ts';
 
 export class LogTail {
   private readonly path: string;
@@ -40,7 +41,7 @@ export class LogTail {
 
   private ranges(): { from: number; to: number }[] {
     if (!this.usesIndex) return [{ from: this.offset, to: Infinity }];
-    const { items, gaps } = readIndex(this.path);
+    const { items, gaps } = readIndex(this.path, queryOfItem(this.item));
     return [...(items.get(this.item)?.ranges ?? []), ...gaps]
       .filter(({ to }) => to > this.offset)
       .map(({ from, to }) => ({ from: Math.max(from, this.offset), to }))

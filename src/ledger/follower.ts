@@ -15,7 +15,7 @@ import { FlockstepError } from '../records/errors.ts';
 import { layout } from '../records/layout.ts';
 import { JOB, type Job } from '../records/record-kinds.ts';
 import { readerContext, type LedgerReaderOptions } from './reader.ts';
-import type { ShardState } from './rules/ledger.ts';
+import { shardOf, type ShardState } from './rules/ledger.ts';
 import { lastSelection } from './selection/selections.ts';
 import { ShardFollower, type ItemChange, type ShardPosition } from './shard/follower.ts';
 import type { LedgerPorts } from './types.ts';
@@ -31,6 +31,8 @@ interface FollowOptions {
   readonly from?: FollowPosition | undefined;
   /** Of the done items, reports only those whose ending has one of these texts in a value. */
   readonly mentioning?: readonly string[] | undefined;
+  /** Reads only the shard of this item. */
+  readonly near?: string;
   /** Called for each transaction after the newest snapshots, shard by shard and in order. */
   readonly applied?: LedgerReaderOptions['applied'];
 }
@@ -91,7 +93,17 @@ export class LedgerFollower {
    * One poll; polls must not overlap. Yields nothing while the job has no ledger. Throws E_DIRECTORY,
    * with `details.job` 'removed' or 'replaced', once the job that it has followed is gone.
    */
-  async *changes(): AsyncGenerator<ItemChange> {
+  changes(): AsyncGenerator<ItemChange> {
+    return this.#poll((shard) => (this.#unreported = shard.changes()));
+  }
+
+  /** A poll for a caller that needs only `states`. */
+  async advance(): Promise<void> {
+    for await (const _ of this.#poll((shard) => shard.skip()));
+  }
+
+  async *#poll(onRead: (shard: ShardFollower) => void): AsyncGenerator<ItemChange> {
+    const { near } = this.#options;
     const job = await this.#identify();
     if (job === null) return;
     if (this.#job === null) {
@@ -105,9 +117,10 @@ export class LedgerFollower {
       yield* this.#report();
       const { selection, isIncomplete } = await lastSelection(this.#ports.directory, job.epoch);
       for (const shard of this.#shards) {
+        if (near !== undefined && shardOf(near, job.shards) !== shard.state.shard) continue;
         await shard.read(job.incarnation);
         this.#isListing ||= isIncomplete || shard.state.selection > selection;
-        this.#unreported = shard.changes();
+        onRead(shard);
         yield* this.#report();
       }
       this.#isListing = isIncomplete || this.states().some((it) => it.selection > selection);

@@ -71,17 +71,47 @@ const parseLine = (text: string | null): LogIndex | null => {
   }
 };
 
-export const parseIndex = (lines: Iterable<{ readonly text: string | null }>): ParsedIndex => {
+const PLAIN_ITEM = String.raw`\{"item":"[0-9a-f]{64}","at":\[[\d,]+\](?:,"name":"[^"\\\0]*")?\},?`;
+/** An intact line without escapes. Matching it costs a fraction of parsing it. */
+const PLAIN_LINE = new RegExp(
+  String.raw`^\{"schema":"flockstep-log-index-v1","from":(\d+),"to":(\d+),"items":\[(?:${PLAIN_ITEM})+\]\}$`,
+);
+
+/** The line, perhaps without its items if none has `mention`. */
+const partOf = (text: string | null, mention: string): Omit<LogIndex, 'schema'> | null => {
+  const plain = text === null || text.includes(mention) ? null : PLAIN_LINE.exec(text);
+  return plain === null
+    ? parseLine(text)
+    : { from: Number(plain[1]), to: Number(plain[2]), items: [] };
+};
+
+/** Which entries of an index are kept. */
+export interface IndexQuery {
+  /** A text in the key or the name of each. */
+  readonly mention: string;
+  readonly isWanted: (item: string, name: string | null) => boolean;
+}
+
+export const queryOfItem = (key: string): IndexQuery => ({
+  mention: key,
+  isWanted: (item) => item === key,
+});
+
+export const parseIndex = (
+  lines: Iterable<{ readonly text: string | null }>,
+  { mention, isWanted }: IndexQuery,
+): ParsedIndex => {
   const items = new Map<string, IndexedItem>();
   const gaps: ByteRange[] = [];
   let covered = 0;
   for (const { text } of lines) {
-    const part = parseLine(text);
+    const part = partOf(text, mention);
     if (part === null || part.from < covered) continue;
     const { from } = part;
     if (from > covered) gaps.push({ from: covered, to: from });
     covered = part.to;
     for (const { item, name, at, leftoversKilled } of part.items) {
+      if (!isWanted(item, name ?? null)) continue;
       const known = items.get(item) ?? { name: null, ranges: [], leftoversKilled: [] };
       items.set(item, known);
       known.name = name ?? known.name;

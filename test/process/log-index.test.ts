@@ -100,7 +100,8 @@ test('every attempt is found with a missing, damaged or outdated index', async (
   for (const [what, change] of Object.entries(changes)) {
     change();
     const logs = new IndexedLogs(dir, epoch);
-    assert.equal(logs.started().size, 301, what);
+    const started = logs.started({ mention: '', isWanted: () => true });
+    assert.equal(started?.size, what === 'no index' ? undefined : 301, what);
     for (const name of ['case-0', 'case-150', 'case-299', 'slow']) {
       const entries = [...logs.entriesOf(sha256(name))];
       assert.equal(entries.filter(({ kind }) => kind === 'execution').length, 2, what);

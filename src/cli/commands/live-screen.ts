@@ -7,6 +7,7 @@
 import { writeSync } from 'node:fs';
 import type { Line, Size } from '../../text/job-screen.ts';
 import { paint } from '../../text/format.ts';
+import { endReadingLine } from '../reading-line.ts';
 
 /**
  * Switches to the alternate screen, hides the cursor and disables wrapping. `LEAVE` undoes that.
@@ -120,6 +121,7 @@ export class LiveScreen {
 
   private enter(): void {
     process.stdin.setRawMode(true).resume();
+    endReadingLine();
     process.stdout.write(ENTER);
     this.isOpen = true;
     this.drawn = [];

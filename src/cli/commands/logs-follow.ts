@@ -2,17 +2,14 @@
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { QueuedJob } from '../../allocations/queued-job.ts';
-import type { RealDirectory } from '../../fs/directory.ts';
 import { AttemptFollower, type FollowedEntry } from '../../job/attempt-follower.ts';
 import type { JobPlace } from '../../job/locate.ts';
 import { findJob, portsOf, readItemState, requireJob } from '../../job/open.ts';
 import { findResults } from '../../job/results/item-query.ts';
-import { readerContext, recoverShards } from '../../ledger/reader.ts';
+import { LedgerFollower } from '../../ledger/follower.ts';
 import { shardOf } from '../../ledger/rules/ledger.ts';
 import { isSelected } from '../../ledger/rules/selection.ts';
-import { readJob } from '../../ledger/selection/job-record.ts';
 import { lastSelection } from '../../ledger/selection/selections.ts';
-import { ShardReader } from '../../ledger/shard/reader.ts';
 import { ERRORS } from '../../records/errors.ts';
 import type { ItemState } from '../../records/items/item.ts';
 import { layout } from '../../records/layout.ts';
@@ -43,22 +40,6 @@ const isListing = async (job: StatusFollower, epoch: string): Promise<boolean> =
     status.state === 'running' &&
     (status.incomplete === true || status.masters.every((it) => it.workers === undefined));
   return isStarting || (isActive(job) && (await lastSelection(directory, epoch)).isIncomplete);
-};
-
-/** Whether the last run has listed all its inputs, and the item is not among them. */
-const isSetAside = async (
-  shard: ShardReader,
-  item: string,
-  directory: RealDirectory,
-): Promise<boolean> => {
-  const isNamed = (): boolean => {
-    const state = shard.state.items.get(item);
-    return state !== undefined && isSelected(state, shard.state.selection);
-  };
-  if (isNamed()) return false;
-  const { selection, isIncomplete } = await lastSelection(directory, shard.state.epoch);
-  await shard.readListed();
-  return !isIncomplete && selection === shard.state.selection && !isNamed();
 };
 
 export class ItemFollower {
@@ -114,26 +95,25 @@ export class ItemFollower {
     if (queued === null || (queued.job !== null && !isActive(this.job))) return null;
     const { dir, output } = this.place;
     const options = { output: output ?? dir, dir, lastLines: false, unfinished: true };
-    const found = findResults(await queued.results(options), this.query);
+    const found = findResults((await queued.listing(options)).rows(), this.query);
     return found.some(({ state }) => state.status === 'waiting') ? 'waiting' : 'other';
   }
 
   async *entries({ epoch, item }: FollowedItem): AsyncIterable<FollowedEntry> {
     const ports = portsOf(this.job.directory);
     const attempts = new AttemptFollower(join(this.place.dir, layout.logs(epoch)), item);
-    const { shards, incarnation: origin } = await readJob(ports, epoch);
-    const options = { epoch, shards, origin, applied: attempts.note.bind(attempts) };
-    const shard = new ShardReader(readerContext(options, ports), shardOf(item, shards));
-    await recoverShards([shard], options, ports);
+    const ledger = new LedgerFollower(ports, { near: item, applied: attempts.note.bind(attempts) });
     let hasBegun = false;
     for (;;) {
       // The masters are read before the ledger, and the ledger before the logs: if one of them
       // says that nothing more will happen, the next one is final.
       await this.job.poll();
       const { status } = this.job;
-      await shard.readListed();
-      const state = shard.state.items.get(item);
-      if (state === undefined) return this.end(1, 'is not in the job');
+      await ledger.advance();
+      const shards = ledger.states();
+      const shard = shards[shardOf(item, shards.length)];
+      const state = shard?.items.get(item);
+      if (shard === undefined || state === undefined) return this.end(1, 'is not in the job');
       const isStopped = !isActive(this.job) || status.epoch !== epoch;
       const alive = new Set(status.masters.flatMap((it) => (it.alive ? [it.incarnation] : [])));
       for (const entry of attempts.read({ nowMs: performance.now(), state, alive, isStopped })) {
@@ -141,7 +121,7 @@ export class ItemFollower {
         yield entry;
         if (DATA.stdout.isClosed) return;
       }
-      const isLeftOut = await isSetAside(shard, item, ports.directory);
+      const isLeftOut = !ledger.isListing && !isSelected(state, shard.selection);
       if (attempts.isIdle && (isStopped || isLeftOut || !isOpen(state)))
         return this.conclude(state, isLeftOut);
       if (this.job.isSuspended) await this.sayOnce('waiting for a master that may be suspended');

@@ -9,11 +9,14 @@ import { openCoordinationForReading } from '../../fs/open.ts';
 import { layout } from '../../records/layout.ts';
 import { jsonText } from '../../text/format.ts';
 import { duration, plural, printable } from '../../words/words.ts';
-import type { ShardState } from '../../ledger/rules/ledger.ts';
+import { endingsBetween, type Ending } from '../../ledger/endings.ts';
+import { shardOf, type ShardState } from '../../ledger/rules/ledger.ts';
 import { isSelected } from '../../ledger/rules/selection.ts';
 import { extractLatest, extractLog, IndexedLogs, type LogEntry } from '../../job/log-reader.ts';
 import {
   findItems,
+  fitsQuery,
+  mentionOf,
   ID_CHARACTERS_MIN,
   isIdPrefix,
   findResults,
@@ -31,7 +34,7 @@ import { namedPlace, type Parsed } from '../flags/parse.ts';
 import { printData, printMessage } from '../output.ts';
 import type { FollowedEntry } from '../../job/attempt-follower.ts';
 import { ItemFollower } from './logs-follow.ts';
-import { listResults } from '../../job/results/results.ts';
+import { readListing } from '../../job/results/results.ts';
 
 type End = Extract<LogEntry, { kind: 'end' }> & {
   readonly leftoversKilled?: true;
@@ -173,6 +176,27 @@ const printAsJson = async (epoch: string, entries: Iterable<Entry>): Promise<Fou
   return { items, damaged };
 };
 
+/** Undefined if the item has none, or if it cannot be read. */
+const lastEndingOf = (
+  dir: string,
+  states: readonly ShardState[],
+  item: string,
+): Ending | undefined => {
+  const shard = states[shardOf(item, states.length)] as ShardState;
+  const query = { after: 0, until: shard.number, mentioning: [item] };
+  let last: Ending | undefined;
+  try {
+    for (const each of endingsBetween(openCoordinationForReading(dir), shard, query)) {
+      if (each.item !== item || each.token < (last?.token ?? 0)) continue;
+      last = each;
+      if (each.token === shard.items.get(item)?.grants) break;
+    }
+  } catch (error) {
+    if (!isFlockstepError(error)) throw error;
+  }
+  return last;
+};
+
 /**
  * The log notes neither killed leftovers nor a cause. The ledger has both for an item's last attempt,
  * and the log's index has the leftovers.
@@ -180,13 +204,16 @@ const printAsJson = async (epoch: string, entries: Iterable<Entry>): Promise<Fou
 function* withLeftovers(
   entries: Iterable<LogEntry>,
   ledger: JobLedger | null,
-  logs: IndexedLogs,
+  { logs, directory }: Pick<Job, 'logs' | 'directory'>,
 ): Iterable<Entry> {
+  const endings = new Map<string, Ending | undefined>();
   let isKilled = false;
   let cause: string | undefined;
   for (const entry of entries) {
     if (entry.kind === 'execution') {
-      const latest = ledger?.endings.get(entry.item);
+      if (ledger !== null && !endings.has(entry.item))
+        endings.set(entry.item, lastEndingOf(directory, ledger.states, entry.item));
+      const latest = endings.get(entry.item);
       isKilled =
         logs.hadLeftovers(entry) ||
         (latest?.token === entry.token && latest.result.leftoversKilled === true);
@@ -204,14 +231,12 @@ function* withLeftovers(
 
 /** Null if the ledger cannot be read. That is no error, because the logs are useful without it. */
 const ledgerIfReadable = async (dir: string, epoch: string): Promise<JobLedger | null> => {
-  let ledger: JobLedger | null = null;
   try {
-    ledger = await readJobLedger(portsOf(openCoordinationForReading(dir)), epoch);
-    ledger.allEndings();
+    return await readJobLedger(portsOf(openCoordinationForReading(dir)), epoch);
   } catch (error) {
     if (!isFlockstepError(error)) throw error;
+    return null;
   }
-  return ledger;
 };
 
 interface Job {
@@ -270,7 +295,8 @@ const findByResult = async (
 ): Promise<readonly FoundItem<Searchable>[]> => {
   if (output === null) return [];
   const options = { output, dir: directory, lastLines: false, unfinished: true };
-  return findResults(await listResults(options), query);
+  const listing = await readListing({ ...options, mentioning: [mentionOf(query)] });
+  return findResults(listing.rows(), query);
 };
 
 const queryItem = async (job: Job, query: string): Promise<LogQuery> => {
@@ -320,9 +346,13 @@ const queryJob = async (
   query: string | undefined,
 ): Promise<LogQuery & { readonly ledger: JobLedger | null }> => {
   const { directory, epoch, logs } = job;
-  if (query !== undefined && logs.isIndexed()) {
+  if (query !== undefined) {
     const place = { directory: openCoordinationForReading(directory), epoch };
-    const item = await findStarted(place, logs.started(), query);
+    const started = logs.started({
+      mention: query,
+      isWanted: (key, name) => fitsQuery(query, key, { name }),
+    });
+    const item = started && (await findStarted(place, started, query));
     const nothing = `the logs have lost the output of ${JSON.stringify(printable(query))}`;
     if (item !== null)
       return { entries: logs.entriesOf(item), item, nothing, remark: '', ledger: null };
@@ -350,7 +380,7 @@ const queryQueued = async (
       ? { ...empty, nothing: `${NOT_BEGUN}, so no command has failed` }
       : null;
   const options = { output: output ?? dir, dir, lastLines: false, unfinished: true };
-  const found = findResults(await queued.results(options), query);
+  const found = findResults((await queued.listing(options)).rows(), query);
   if (queued.job !== null && !found.some(({ item }) => item === '')) return null;
   const quoted = JSON.stringify(printable(query));
   const rest =
@@ -393,7 +423,7 @@ export const logs = async (parsed: Parsed): Promise<number> => {
   const epoch = waiting?.epoch ?? (await epochOf(directory, values.epoch));
   const job = { directory, epoch, logs: new IndexedLogs(directory, epoch), output: place.output };
   const search = waiting ?? (await queryJob(job, query));
-  const entries = withLeftovers(search.entries, search.ledger, job.logs);
+  const entries = withLeftovers(search.entries, search.ledger, job);
   const print = values.json === true ? printAsJson(epoch, entries) : printAsText(entries);
   const { items, damaged } = await print;
   const remarks = [

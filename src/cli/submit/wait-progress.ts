@@ -5,6 +5,7 @@ import { campaignBrief, newBugsText } from '../../text/campaign.ts';
 import { bar, progressMode, type ProgressMode } from '../../text/progress.ts';
 import { withinSelection } from '../../text/selection-text.ts';
 import { rateText } from '../../text/status-text.ts';
+import { endReadingLine } from '../reading-line.ts';
 import { terminalColumns } from '../output.ts';
 
 const LINES_INTERVAL_MS = 10_000;
@@ -67,6 +68,7 @@ export class WaitProgress {
   }
 
   show(status: Status): void {
+    endReadingLine();
     this.warn(status);
     this.announceBugs(status);
     const { facts, text } = lineOf(status);

@@ -60,6 +60,14 @@ const MATCHERS: readonly Matcher[] = [
   (query, _item, { parameters = [] }) => query !== '' && hasFirstValues(query, parameters),
 ];
 
+/** Whether the query can mean this item, if it means no other item better. */
+export const fitsQuery = (query: string, item: string, known: Searchable): boolean =>
+  MATCHERS.some((matches) => matches(query, item, known));
+
+/** A text that every item which fits the query has in its key, its name or a value. */
+export const mentionOf = (query: string): string =>
+  query.split(/[\s=#]/).reduce((longest, word) => (word.length < longest.length ? longest : word));
+
 export interface FoundItem<T extends Searchable = ItemState> {
   readonly item: string;
   readonly state: T;
@@ -85,13 +93,13 @@ export const findItems = (states: readonly ShardState[], query: string): readonl
 
 /** Of the results that a query fits, those of the last run come first, then the latest contents. */
 export const findResults = (
-  results: readonly ItemResult[],
+  results: Iterable<ItemResult>,
   query: string,
 ): readonly FoundItem<ItemResult>[] => {
-  const found = findAmong(
-    results.map((result) => [result.item, result] as const),
-    query,
-  );
+  const fitting: [string, ItemResult][] = [];
+  for (const result of results)
+    if (fitsQuery(query, result.item, result)) fitting.push([result.item, result]);
+  const found = findAmong(fitting, query);
   const preferred = [
     found.filter(({ state }) => state.current),
     found.filter(({ state }) => !state.superseded),

@@ -4,6 +4,8 @@
  */
 import { contentDigest } from '../../records/content.ts';
 import { isDirectory } from '../../records/generated/directory.ts';
+import { openRecord } from '../../records/envelope.ts';
+import { STORED_LISTING } from '../../records/generated/stored-listing.ts';
 import { isLogIndex } from '../../records/generated/log-index.ts';
 import { isLogRecord, type LogRecord } from '../../records/generated/log-record.ts';
 import { isNote, type Note } from '../../records/generated/note.ts';
@@ -67,6 +69,16 @@ export const describeLogIndex = (bytes: Uint8Array): Description => {
     headline: `index of a log: ${plural(items.size, 'item')}`,
     findings: damaged === 0 ? [] : [`${plural(damaged, 'line')} cannot be read`],
   };
+};
+
+export const describeListing = (bytes: Uint8Array): Description | string => {
+  const end = bytes.indexOf(0x0a) + 1;
+  const opened = openRecord(bytes.subarray(0, end), STORED_LISTING);
+  if (!opened.ok) return opened.reason;
+  const { shards, sha256 } = opened.value;
+  if (contentDigest(bytes.subarray(end)) !== sha256) return 'its checksum does not fit its content';
+  const transactions = shards.reduce((sum, { number }) => sum + number, 0);
+  return { headline: `the rows of \`results\` after ${plural(transactions, 'transaction')}` };
 };
 
 export const describeNotes = (bytes: Uint8Array): Description => {
