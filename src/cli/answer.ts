@@ -31,6 +31,7 @@ import { placementOf } from '../site/launcher.ts';
 import { qualify } from './commands/qualify.ts';
 import { report } from './commands/report.ts';
 import { results } from './commands/results.ts';
+import { storeListingIfDue } from './run/listing-ahead.ts';
 import { runOrMaster } from './run/run.ts';
 import { status } from './commands/status.ts';
 import { inAllocation } from './submit/in-allocation.ts';
@@ -122,7 +123,9 @@ const codeOf = async (words: readonly string[]): Promise<number> => {
     const unused = unusedOptions(parsed, mayBeDirectory);
     if (unused.length > 0 && isFirstWithLine(parsed)) for (const text of unused) printWarning(text);
     if (readsFromOutside(parsed)) beginReadingLine();
-    return await perform(parsed);
+    const exitCode = await perform(parsed);
+    await storeListingIfDue();
+    return exitCode;
   } catch (error) {
     return reportFailure(error, commandNamed(words));
   }

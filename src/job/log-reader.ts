@@ -139,9 +139,13 @@ export function* extractLatest(
 }
 
 /** A log without a readable index is one gap. */
-export const readIndex = (logPath: string, query: IndexQuery): ParsedIndex => {
+export const readIndex = (
+  logPath: string,
+  query: IndexQuery,
+  lines = readLines(indexPathOf(logPath), WHOLE),
+): ParsedIndex => {
   try {
-    return parseIndex(readLines(indexPathOf(logPath), WHOLE), query);
+    return parseIndex(lines, query);
   } catch (error) {
     if (!isFlockstepError(error)) throw error;
     return parseIndex([], query);
@@ -156,9 +160,14 @@ const sizeOf = (path: string): number => {
   }
 };
 
+/** Indexes are searched for a name and then for its key. Beyond this size they are read twice. */
+const KEPT_INDEX_BYTES_MAX = 32 * 1024 * 1024;
+
 /** Reads single items through the indexes of the logs. It reports only damage in the parts it reads. */
 export class IndexedLogs {
   private readonly logs: string;
+  private readonly keptLines = new Map<string, readonly Line[]>();
+  private readBytes = 0;
   /** The indexes for the item that was asked for last. */
   private last: { item: string; indexes: ReadonlyMap<string, ParsedIndex> } | null = null;
 
@@ -167,8 +176,19 @@ export class IndexedLogs {
   }
 
   private read(query: IndexQuery): Map<string, ParsedIndex> {
-    const { logs } = this;
-    return new Map(listLogs(logs).map((file) => [file, readIndex(`${logs}/${file}`, query)]));
+    const indexOf = (path: string): ParsedIndex =>
+      readIndex(path, query, this.keptLines.get(path) ?? this.linesOfIndex(path));
+    return new Map(listLogs(this.logs).map((file) => [file, indexOf(`${this.logs}/${file}`)]));
+  }
+
+  private *linesOfIndex(logPath: string): Iterable<Line> {
+    const kept: Line[] = [];
+    for (const line of readLines(indexPathOf(logPath), WHOLE)) {
+      this.readBytes += line.bytes;
+      if (this.readBytes <= KEPT_INDEX_BYTES_MAX) kept.push(line);
+      yield line;
+    }
+    if (this.readBytes <= KEPT_INDEX_BYTES_MAX) this.keptLines.set(logPath, kept);
   }
 
   private indexesOf(item: string): ReadonlyMap<string, ParsedIndex> {
