@@ -86,7 +86,7 @@ const PEER_COMMANDS = fileURLToPath(new URL('../../bench/peer-commands.py', impo
  * The arguments of `unshare` that run Python in a network with only a loopback interface, because
  * TaskVine listens on all interfaces. No process outlives that Python.
  */
-const ISOLATED_PYTHON = [
+export const ISOLATED_PYTHON = [
   ...['--map-root-user', '--net', '--pid', '--kill-child', '--mount-proc'],
   ...['sh', '-c', 'ip link set lo up && python3 "$@"', 'sh'],
 ];

@@ -14,9 +14,10 @@ import { mountOf } from '../src/fs/mount/mount.ts';
 import { benchBusy } from './busy.ts';
 import { benchIdle } from './idle.ts';
 import { benchItems } from './items.ts';
-import { busyText, idleText, itemsText, type BenchRecord } from './page.ts';
+import { busyText, idleText, itemsText, pythonText, type BenchRecord } from './page.ts';
+import { benchPython } from './python.ts';
 
-const NAMES = ['items', 'idle', 'busy'] as const;
+const NAMES = ['items', 'idle', 'busy', 'python'] as const;
 const SCHEMA = 'flockstep-bench-v2';
 
 const pathOf = (name: string): string => fileURLToPath(new URL(`../../${name}`, import.meta.url));
@@ -105,4 +106,8 @@ if (isWanted('idle')) {
 if (isWanted('busy')) {
   const busy = { ...where, ...(await benchBusy(options)) };
   await tell({ schema: SCHEMA, busy }, busyText(busy));
+}
+if (isWanted('python')) {
+  const python = { ...where, ...benchPython(options) };
+  await tell({ schema: SCHEMA, python }, pythonText(python));
 }

@@ -2,6 +2,7 @@
 import { COMMANDS, FEW, type ItemsPart } from './items.ts';
 import type { BusyPart } from './busy.ts';
 import type { IdlePart } from './idle.ts';
+import type { PythonPart } from './python.ts';
 
 interface Where {
   readonly measuredOn: string;
@@ -17,6 +18,7 @@ export interface BenchRecord {
   readonly items?: ItemsPart & Where;
   readonly idle?: IdlePart & Where;
   readonly busy?: BusyPart & Where;
+  readonly python?: PythonPart & Where;
 }
 
 /** Three significant digits; large figures whole. */
@@ -84,10 +86,32 @@ export const busyText = (part: BusyPart & Where): string => {
   return [whereText(part), ...tables, ...skippedText(part)].join('\n\n');
 };
 
-export const performanceBlocks = ({ items, idle, busy }: BenchRecord): Record<string, string> => ({
+export const pythonText = (part: PythonPart & Where): string => {
+  const dask = part.rows.find(({ runBy }) => runBy.startsWith('Dask'));
+  const rows = part.rows.map((row) => [
+    row.runBy,
+    ...(['emptyPerSecond', 'slowPerSecond'] as const).flatMap((key) => [
+      figure(row[key]),
+      dask === undefined ? '' : (row[key] / dask[key]).toFixed(2),
+    ]),
+    `${figure(row.startSeconds)} s`,
+  ]);
+  const rates = [`${part.emptyCalls} empty calls`, `${part.slowCalls} calls of 100 ms`];
+  const headings = rates.flatMap((name) => [`${name}: calls/s`, '× Dask']);
+  const figures = table(['run by', ...headings, 'first result'], rows);
+  return [whereText(part), figures, ...skippedText(part)].join('\n\n');
+};
+
+export const performanceBlocks = ({
+  items,
+  idle,
+  busy,
+  python,
+}: BenchRecord): Record<string, string> => ({
   items: items === undefined ? 'Not measured.' : itemsText(items),
   idle: idle === undefined ? 'Not measured.' : idleText(idle),
   busy: busy === undefined ? 'Not measured.' : busyText(busy),
+  python: python === undefined ? 'Not measured.' : pythonText(python),
 });
 
 const BLOCK = /(<!-- generated:(\w+) -->).*?(<!-- end -->)/gs;

@@ -57,7 +57,7 @@ test('a part that is not there is refused in one line that names those that are'
   await assert.rejects(run(process.execPath, [main, '--only', 'control']), (error: Error) => {
     const { code, stderr } = error as Error & { code: number; stderr: string };
     assert.equal(code, 2);
-    assert.equal(stderr, 'bench: there is no part control; there are items, idle, busy\n');
+    assert.equal(stderr, 'bench: there is no part control; there are items, idle, busy, python\n');
     return true;
   });
 });

@@ -1,7 +1,14 @@
 /** The commands of the how-to and reference pages, run as they stand there. */
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
-import { copyFileSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import {
+  copyFileSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { skip as sanitizersMissing } from './findings-helpers.ts';
@@ -9,6 +16,7 @@ import { missingPrograms, repository } from './targets/support.ts';
 import { runConsolePage, stepsOf, type Mask } from '../support/console-page.ts';
 import { temporaryDirectory } from '../support/fs.ts';
 import { CLI } from '../support/processes.ts';
+import { missingCloudpickle, PACKAGE_PATH, PYTHON } from '../support/python.ts';
 
 /** Answers as a SAT solver does for the two instances of solvers.md. */
 const SOLVER = `#!/bin/sh
@@ -23,6 +31,13 @@ const fixtures = (context: TestContext): string => {
   for (const name of ['minisat', 'cadical'])
     writeFileSync(join(place, 'bin', name), SOLVER, { mode: 0o755 });
   copyFileSync(join(repository, 'docs/examples/python/flockstep.py'), join(place, 'flockstep.py'));
+  return place;
+};
+
+/** Python prefers the package to the single file beside it. */
+const withPackage = (place: string): string => {
+  symlinkSync(join(PACKAGE_PATH, 'flockstep'), join(place, 'flockstep'));
+  writeFileSync(join(place, 'bin/python3'), `#!/bin/sh\nexec '${PYTHON}' "$@"\n`, { mode: 0o755 });
   return place;
 };
 
@@ -41,11 +56,12 @@ test('the pages with commands are found', () => {
 
 for (const page of pages) {
   const skip =
-    (page.endsWith('python.md') && missingPrograms({ python3: 'python3' })) ||
+    (page.endsWith('python.md') && missingCloudpickle) ||
+    (page.endsWith('python-master.md') && missingPrograms({ python3: 'python3' })) ||
     (page.endsWith('findings.md') && sanitizersMissing);
   test(`${page} shows what its commands print`, { skip }, async (context) => {
     await runConsolePage(context, page, {
-      directory: fixtures(context),
+      directory: page.endsWith('python.md') ? withPackage(fixtures(context)) : fixtures(context),
       masks: [REPORT_SIZE],
       optional: SLOW_ANSWER,
     });

@@ -1,4 +1,4 @@
-/** The Python starter passes a linter and a strict type check for Python 3.8. */
+/** The Python of the product passes a linter and a strict type check, for its oldest version. */
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
@@ -8,14 +8,18 @@ import { missingPrograms } from '../process/targets/support.ts';
 import { projectRoot } from './files.ts';
 
 const STARTER = join(projectRoot, 'src/workers/command/starter.py');
-const CHECKERS = {
-  flake8: ['--max-line-length=100'],
-  mypy: ['--strict', '--python-version=3.8', '--cache-dir=/dev/null'],
-};
+const PACKAGE = 'src/python/flockstep';
+const STRICT = ['--strict', '--cache-dir=/dev/null'];
+const LINTED = [STARTER, PACKAGE, 'bench', 'test/process/python'];
+const CHECKS = [
+  ['flake8', 'the product, its tests and benchmarks', ['--max-line-length=100', ...LINTED]],
+  ['mypy', 'the starter', [...STRICT, '--python-version=3.8', STARTER]],
+  ['mypy', 'the package', [...STRICT, '--python-version=3.9', PACKAGE]],
+] as const;
 
-for (const [checker, options] of Object.entries(CHECKERS))
-  test(`${checker} accepts the starter`, { skip: missingPrograms({ [checker]: checker }) }, () => {
-    const run = spawnSync(checker, [...options, STARTER], { encoding: 'utf8' });
+for (const [checker, what, words] of CHECKS)
+  test(`${checker} accepts ${what}`, { skip: missingPrograms({ [checker]: checker }) }, () => {
+    const run = spawnSync(checker, words, { cwd: projectRoot, encoding: 'utf8' });
     assert.equal(run.status, 0, `${run.stdout}${run.stderr}`);
   });
 

@@ -9,7 +9,7 @@ import { hash } from 'node:crypto';
 import type { EndedItem, ItemChange } from '../../ledger/shard/follower.ts';
 import type { FlagValues } from '../flags/flags.ts';
 import type { Call } from './channel.ts';
-import { changeSince, HOST_FAILED, type Doubt, type Outcome } from './outcomes.ts';
+import { changeSince, HOST_FAILED, isLost, type Doubt, type Outcome } from './outcomes.ts';
 
 const keyOf = (identity: string, version: string, generation: number): string => {
   const parts = identity + version + generation.toString(16).padStart(4, '0');
@@ -38,6 +38,7 @@ export interface Choice {
 
 export class CallHistory {
   private readonly rerun: FlagValues['rerun'];
+  private readonly output: string;
   private readonly retriesFailed: boolean;
   private readonly read: (ended: EndedItem) => Outcome | null;
   /** By identity. */
@@ -47,6 +48,7 @@ export class CallHistory {
 
   constructor(values: FlagValues, read: (ended: EndedItem) => Outcome | null) {
     this.rerun = values.rerun;
+    this.output = values.output ?? '';
     this.retriesFailed =
       values.rerun === 'failed' || values.rerun === 'all' || values['retry-failed'] === true;
     this.read = read;
@@ -73,6 +75,7 @@ export class CallHistory {
     if (latest === undefined) return { item: keyOf(identity, version, 0) };
     const isAgain =
       this.rerun === 'all' ||
+      (this.retriesFailed && isLost(this.output, this.read(own ?? latest) ?? { line: '' })) ||
       (this.rerun === 'changed' && (own === undefined || this.hasChanged(own)));
     if (isAgain) return { item: keyOf(identity, version, generationIn(latest.item) + 1) };
     if (own === undefined) return { item: latest.item, kept: latest, doubt: 'code' };

@@ -1,10 +1,12 @@
 /** Reads how a call has ended. src/python/flockstep/_outcome.py describes its last line. */
+import { join } from 'node:path';
 import { lastLinesOf } from '../../fs/tail.ts';
 import { namedFileNow } from '../../inputs/named-files.ts';
 import type { ResultRecords } from '../../job/results/records.ts';
 import type { EndedItem } from '../../ledger/shard/follower.ts';
 import { inlineBytesOf, type Result } from '../../records/result.ts';
 import { plural } from '../../words/words.ts';
+import { PYTHON_FOLDER } from './hold.ts';
 
 const RAISED = 1;
 /** The worker could not load the call or store its result, so the call is not to blame. */
@@ -62,7 +64,8 @@ export const outcomeOf = (records: ResultRecords, ended: EndedItem): Outcome | n
   return { line, failure };
 };
 
-interface Versions {
+interface Fields {
+  readonly pickle?: string;
   /** A module was edited between the call's submission and its run. */
   readonly edited?: boolean;
   /** The path of each file that an argument names, with its size and time. */
@@ -70,17 +73,24 @@ interface Versions {
 }
 
 /** Null if the line was cut. */
-const versionsIn = (line: string): Versions | null => {
+const fieldsIn = (line: string): Fields | null => {
   try {
-    return JSON.parse(line) as Versions | null;
+    return JSON.parse(line) as Fields | null;
   } catch {
     return null;
   }
 };
 
+/** Whether the value is gone: its line was cut, or its file was removed. */
+export const isLost = (output: string, { line }: Outcome): boolean => {
+  const fields = fieldsIn(line);
+  if (fields?.pickle?.startsWith('@') !== true) return fields === null;
+  return namedFileNow(join(output, PYTHON_FOLDER, fields.pickle.slice(1))) === null;
+};
+
 /** What the call has used in another version than the present one. */
 export const changeSince = ({ line }: Outcome): 'code' | 'file' | undefined => {
-  const { edited = false, files = [] } = versionsIn(line) ?? {};
+  const { edited = false, files = [] } = fieldsIn(line) ?? {};
   if (edited) return 'code';
   const isChanged = ([path, stamp]: readonly [string, string]): boolean => {
     const now = namedFileNow(path);

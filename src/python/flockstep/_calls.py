@@ -10,7 +10,7 @@ import sys
 from typing import Any
 
 from ._fingerprint import Fingerprint, combine
-from ._pickling import dumps, module_of
+from ._pickling import DEFINITIONS, MainVariables, dumps, dumps_with_scope, module_of
 from ._sources import source_digests
 from ._store import Store, plain_json
 
@@ -66,11 +66,13 @@ class Functions:
         if initializer is not None:
             start, used = functools.partial(initializer, *initargs), Fingerprint()
             identity = used.of(start)
-            version, self._initializer = self.save(start, identity, used)
+            version, self._initializer = self.save(start, identity, used, is_initializer=True)
             self._initializer_version = identity + version
             self._initializer_modules = used.modules
 
-    def save(self, function: Any, identity: bytes, used: Fingerprint) -> tuple[bytes, str]:
+    def save(
+        self, function: Any, identity: bytes, used: Fingerprint, is_initializer: bool = False
+    ) -> tuple[bytes, str]:
         """Returns the version of all that is `used`, and the name of the function's record."""
         code = used.version()
         sources = source_digests(used.modules | self._initializer_modules)
@@ -78,13 +80,16 @@ class Functions:
         version = combine("version", parts)
         key = identity + version + os.getcwdb()
         if key not in self._files:
+            if not is_initializer and not isinstance(function, DEFINITIONS):
+                # A call may change a partial's arguments or a method's object, so each gets a copy.
+                function = dumps_with_scope(function)
             record = {
                 "python": sys.version_info[:2],
                 "directory": os.getcwd(),
                 "path": [os.path.abspath(folder) for folder in sys.path],
                 "sources": sources,
                 "initializer": self._initializer,
-                "pickle": dumps((function, main_definitions(used)), copies_main=True),
+                "pickle": dumps((function, main_definitions(used)), MainVariables()),
             }
             self._files[key] = self.store.write(pickle.dumps(record, 4))
         return version, self._files[key]
@@ -125,5 +130,5 @@ class Calls:
             "identity": combine("call", parts)[1:].hex(),
             "version": version[1:].hex(),
             "function": record,
-            "arguments": plain or self._functions.store.pack((args, kwargs)),
+            "arguments": plain or self._functions.store.pack(dumps_with_scope((args, kwargs))),
         }

@@ -85,9 +85,7 @@ class Executor(concurrent.futures.Executor):
                 raise FlockstepError(*self._cause)
             self._functions = Functions(self._store, initializer, tuple(initargs))
 
-    def submit(  # type: ignore[override]
-        self, fn: Callable[..., T], /, *args: Any, **kwargs: Any
-    ) -> Future[T]:
+    def submit(self, fn: Callable[..., T], /, *args: Any, **kwargs: Any) -> Future[T]:
         number, future = self._submit(Calls(self._functions, fn), args, kwargs)
         future.add_done_callback(lambda it: self._cancel([number]) if it.cancelled() else None)
         return future
@@ -131,7 +129,7 @@ class Executor(concurrent.futures.Executor):
             if wait:
                 self._await_end()
 
-    def __exit__(self, kind: type[BaseException] | None, *_: object) -> None:  # type: ignore
+    def __exit__(self, kind: type[BaseException] | None, *_: object) -> None:
         if kind is not None and (self._has_nodes or issubclass(kind, KeyboardInterrupt)):
             self._leave()
         elif not self._is_shut_down:

@@ -19,7 +19,7 @@ import typing
 from collections.abc import Iterable
 from typing import Any
 
-import cloudpickle
+import cloudpickle  # type: ignore[import]
 
 from ._pickling import DEFINITIONS, METHODS, CachedFunction, module_of, random_module_of
 from ._sources import absolute
@@ -47,7 +47,8 @@ def combine(kind: str, parts: Iterable[bytes]) -> bytes:
 @functools.lru_cache(maxsize=4096)
 def names_in(code: types.CodeType) -> tuple[frozenset[str], frozenset[str]]:
     """The globals that the code or its nested functions use, and the modules that they import."""
-    variables, modules = set(), set()
+    variables: set[str] = set()
+    modules: set[str] = set()
     steps = [each for each in dis.get_instructions(code) if each.opname != "EXTENDED_ARG"]
     for at, step in enumerate(steps):
         if step.opname in ("LOAD_GLOBAL", "LOAD_NAME", "STORE_GLOBAL"):

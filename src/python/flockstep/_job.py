@@ -61,7 +61,8 @@ def convert_call(row: dict[str, Any], store: Store | None) -> None:
     arguments = row["python-arguments"]
     row["args"] = json.loads(arguments) if arguments.startswith("[") else None
     if store is not None:
-        args, row["kwargs"] = store.unpack(arguments) if row["args"] is None else (row["args"], {})
+        is_packed = row["args"] is None
+        args, row["kwargs"] = store.unpack(arguments)[0] if is_packed else (row["args"], {})
         row["args"] = list(args)
         if row["status"] == "done" and row.get("pickle"):
             row["result"] = store.unpack(row["pickle"])

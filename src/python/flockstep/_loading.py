@@ -12,8 +12,8 @@ import os
 import pickle
 import sys
 import types
-from collections.abc import Callable, Iterator
-from typing import Any
+from collections.abc import Callable, Iterable, Iterator
+from typing import Any, Optional
 
 from ._fingerprint import Fingerprint
 from ._pickling import DEFINITIONS
@@ -21,6 +21,8 @@ from ._sources import source_digests
 from ._store import Store
 
 FUNCTIONS_KEPT = 8
+
+Variable = tuple[Optional[type], str, object]
 
 
 class Outdated(Exception):
@@ -39,9 +41,9 @@ class Loaded:
         self.function, definitions = pickle.loads(record["pickle"])
         vars(self.main).update(definitions)
         self.classes = [each for each in definitions.values() if isinstance(each, type)]
-        self._suspended: list[tuple[type | None, str, object]] = []
+        self._suspended: list[Variable] = []
 
-    def variables(self) -> Iterator[tuple[type | None, str, object]]:
+    def variables(self) -> Iterator[Variable]:
         """The globals, whose owner is None, and the attributes of the classes."""
         for owner in [None, *self.classes]:
             for name, value in list(vars(self.main if owner is None else owner).items()):
@@ -87,14 +89,14 @@ class Initialized:
             if key not in before or before[key] is not value
         ]
 
-    def share_with(self, loaded: Loaded) -> None:
+    def replacing(self, variables: Iterable[Variable]) -> Iterator[Variable]:
         """A variable that the script has changed since keeps the script's value."""
-        for owner, name, value in loaded.variables():
+        for owner, name, value in variables:
             digest = self._digests.get((owner, name))
             if digest is not None and digest == digest_of_data(value):
-                loaded.assign(owner, name, self._after.get((owner, name), value))
-        for key in self._assigned:
-            loaded.assign(*key, self._after[key])
+                yield owner, name, self._after.get((owner, name), value)
+        for owner, name in self._assigned:
+            yield owner, name, self._after[owner, name]
 
 
 class Loader:
@@ -123,6 +125,13 @@ class Loader:
         self._active = (name, loaded)
         return loaded
 
+    def adopt(self, value: Any, scope: dict[str, Any]) -> Any:
+        """Takes the content of a pickle of `dumps_with_scope`."""
+        if scope and isinstance(self._initialized, Initialized):
+            variables = self._initialized.replacing([(None, *item) for item in scope.items()])
+            scope.update({name: it for owner, name, it in variables if owner is None})
+        return value
+
     def _enter(self, directory: str) -> None:
         """Follows the script's `chdir`, and otherwise keeps that of an initializer."""
         if directory != self._directory:
@@ -143,7 +152,8 @@ class Loader:
         initialized = self._initialize(record["initializer"])
         loaded = Loaded(record, is_edited=sources != record["sources"])
         if initialized is not None:
-            initialized.share_with(loaded)
+            for variable in initialized.replacing(loaded.variables()):
+                loaded.assign(*variable)
         return loaded
 
     def _initialize(self, name: str | None) -> Initialized | None:

@@ -22,13 +22,13 @@ SUMMARY_CHARACTERS_MAX = 300
 def of_result(store: Store, value: object) -> dict[str, object]:
     if plain_json(value) is not None:
         return {"result": value}
-    return {"result": brief(value)[:SUMMARY_CHARACTERS_MAX], "pickle": store.pack(value)}
+    return {"result": brief(value)[:SUMMARY_CHARACTERS_MAX], "pickle": store.pack(dumps(value))}
 
 
 def of_error(store: Store, error: BaseException, trace: str) -> dict[str, object]:
     """The exception has a pickle of its own, so that its traceback arrives in any case."""
     summary = "".join(traceback.format_exception_only(type(error), error)).strip()
-    packed = store.pack((pickle_of(error), trace))
+    packed = store.pack(dumps((pickle_of(error), trace)))
     return {"error": summary[:SUMMARY_CHARACTERS_MAX], "pickle": packed}
 
 

@@ -13,10 +13,10 @@ import sys
 import types
 from typing import Any
 
-import cloudpickle
+import cloudpickle  # type: ignore[import]
 
 PROTOCOL = 5
-CachedFunction: type = type(functools.lru_cache(len))
+CachedFunction: Any = type(functools.lru_cache(len))
 DEFINITIONS = (type, types.FunctionType, CachedFunction)
 METHODS = (types.MethodType, types.BuiltinMethodType)
 # Their functions are methods of one generator. A copy of it would repeat in every worker.
@@ -59,12 +59,11 @@ class MainVariables:
 
 
 class Pickler(cloudpickle.CloudPickler):  # type: ignore[misc]
-    def __init__(self, file: io.BytesIO, copies_main: bool) -> None:
+    def __init__(self, file: io.BytesIO, scope: MainVariables | dict[str, Any]) -> None:
         super().__init__(file, PROTOCOL)
-        self.copies_main = copies_main
-        if copies_main:
-            # The copied functions get the variables of the worker's `__main__` as their globals.
-            self.globals_ref[id(main_variables())] = MainVariables()
+        self.copies_main = isinstance(scope, MainVariables)
+        # The copied functions of `__main__` get what this is unpickled to as their globals.
+        self.globals_ref[id(main_variables())] = scope
 
     def reducer_override(self, value: Any) -> Any:
         if isinstance(value, METHODS) and random_module_of(value) is not None:
@@ -84,7 +83,13 @@ class Pickler(cloudpickle.CloudPickler):  # type: ignore[misc]
         return super().reducer_override(value)
 
 
-def dumps(value: object, copies_main: bool = False) -> bytes:
+def dumps(value: object, scope: MainVariables | dict[str, Any] | None = None) -> bytes:
     file = io.BytesIO()
-    Pickler(file, copies_main).dump(value)
+    Pickler(file, {} if scope is None else scope).dump(value)
     return file.getvalue()
+
+
+def dumps_with_scope(value: object) -> bytes:
+    """Also gives the globals of the value's lambdas, to which a worker adds the initializer's."""
+    scope: dict[str, Any] = {}
+    return dumps((value, scope), scope)

@@ -13,7 +13,6 @@ import time
 from typing import Any
 
 from ._master import FlockstepError
-from ._pickling import dumps
 
 FOLDER = "python"
 # A value of an item has at most 4096 characters, which base64 fills with this many bytes.
@@ -108,9 +107,8 @@ class Store:
             return content
         raise FlockstepError("E_RECORD", f"{path} is missing")
 
-    def pack(self, value: object) -> str:
-        """The value's pickle in base64, or `@` and the name of its file."""
-        content = dumps(value)
+    def pack(self, content: bytes) -> str:
+        """A pickle in base64, or `@` and the name of its file."""
         if len(content) > INLINE_BYTES_MAX:
             return "@" + self.write(content)
         return base64.b64encode(content).decode()

@@ -10,6 +10,7 @@ import faulthandler
 import importlib.util
 import json
 import os
+import pickle
 import resource
 import stat
 import sys
@@ -79,13 +80,20 @@ class Worker:
         yield
         self.reply("prepared")
 
-    def call(self, function: str, arguments: str) -> tuple[int, dict[str, object]]:
+    def unpack(self, arguments: str) -> Any:
+        if arguments.startswith("["):
+            return json.loads(arguments), {}
+        return self.loader.adopt(*self.store.unpack(arguments))
+
+    def call(self, record: str, arguments: str) -> tuple[int, dict[str, object]]:
         try:
-            loaded = self.loader.activate(function)
-            is_plain = arguments.startswith("[")
-            args, kwargs = (json.loads(arguments), {}) if is_plain else self.store.unpack(arguments)
+            loaded = self.loader.activate(record)
+            function = loaded.function
+            if isinstance(function, bytes):
+                function = self.loader.adopt(*pickle.loads(function))
+            args, kwargs = self.unpack(arguments)
             named = file_stamps([*args, *kwargs.values()])
-            status, outcome = self.apply(loaded.function, args, kwargs)
+            status, outcome = self.apply(function, args, kwargs)
         except Outdated:
             raise
         except InitializerFailed as failure:

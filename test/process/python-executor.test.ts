@@ -1,0 +1,57 @@
+/** Runs each test of the folder `python` in a process and a directory of its own. */
+import { spawn } from 'node:child_process';
+import assert from 'node:assert/strict';
+import { randomUUID } from 'node:crypto';
+import { once } from 'node:events';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { test, type TestContext } from 'node:test';
+import { environment, FLOCKSTEP } from '../../bench/product.ts';
+import { shellWords } from '../../src/words/words.ts';
+import { killMarked, markedEnvironment } from '../../src/workers/command/process-group.ts';
+import { temporaryDirectory } from '../support/fs.ts';
+import { missingCloudpickle, PACKAGE_PATH, PYTHON } from '../support/python.ts';
+import { repository } from './targets/support.ts';
+
+const FOLDER = join(repository, 'test/process/python');
+const SUITES = [
+  'conformance.Standard',
+  'conformance.Flockstep',
+  'identity.Identity',
+  'calls.Calls',
+  'interrupted.Interrupted',
+];
+const PATIENCE_MS = 400_000;
+
+const runTest = async (context: TestContext, name: string): Promise<void> => {
+  const [cwd, bin] = [temporaryDirectory(context), temporaryDirectory(context)];
+  const launcher = `#!/bin/sh\nexec ${shellWords(FLOCKSTEP)} "$@"\n`;
+  writeFileSync(join(bin, 'flockstep'), launcher, { mode: 0o755 });
+  const mark = randomUUID();
+  const env = {
+    ...markedEnvironment(environment(), mark),
+    FLOCKSTEP: join(bin, 'flockstep'),
+    PATH: `${bin}:${process.env['PATH']}`,
+    PYTHONPATH: `${PACKAGE_PATH}:${FOLDER}`,
+  };
+  const child = spawn(PYTHON, ['-Xfaulthandler', '-m', 'unittest', name], {
+    cwd,
+    env,
+    stdio: ['ignore', 'ignore', 'pipe'],
+    timeout: PATIENCE_MS,
+    killSignal: 'SIGABRT',
+  });
+  let stderr = '';
+  child.stderr.on('data', (chunk: Buffer) => (stderr += chunk.toString()));
+  child.once('exit', () => killMarked(mark));
+  await once(child, 'close');
+  assert.equal(child.exitCode, 0, stderr);
+};
+
+for (const suite of SUITES) {
+  const source = readFileSync(join(FOLDER, `${suite.split('.')[0]}.py`), 'utf8');
+  for (const [, name = ''] of source.matchAll(/def test_(\w+)/g))
+    test(`${suite}: ${name.replaceAll('_', ' ')}`, { skip: missingCloudpickle }, (context) =>
+      runTest(context, `${suite}.test_${name}`),
+    );
+}

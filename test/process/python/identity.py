@@ -1,0 +1,97 @@
+"""Which calls are the same in another process, and which edits give them another version."""
+import json
+import os
+import unittest
+
+from flockstep._fingerprint import Fingerprint
+from support import python, write
+
+SCRIPT = """
+import abc, collections, dataclasses, enum, functools, json, logging, re, typing
+import helper, tools.deep
+from random import random
+from flockstep._calls import Calls, Functions
+from flockstep._store import Store
+
+SCALE, UNUSED, WORDS = 2, 3, {"alpha", "beta", "gamma", "delta"}
+LOG, PATTERN, T = logging.getLogger("x"), re.compile("a+"), typing.TypeVar("T")
+Pair = collections.namedtuple("Pair", "a b")
+
+class Colour(enum.Enum):
+    RED = 1
+
+@dataclasses.dataclass
+class Point(abc.ABC, typing.Generic[T]):
+    x: int
+    tags: list = dataclasses.field(default_factory=list)
+
+    @functools.cached_property
+    def size(self):
+        return self.x + 100
+
+@functools.lru_cache(None)
+def inner(n):
+    return inner(n - 1) if n else 200
+
+def start():
+    return 300
+
+def make(factor):
+    def function(*args, limit=None):
+        import lazy
+        used = [SCALE * n for n in args], WORDS, LOG, PATTERN, random, helper, tools.deep.X
+        return inner(factor), used, args in {"u", "v", "w"}
+    return function
+
+cycle = []
+cycle.append(cycle)
+args = (Point(1), Pair(Colour.RED, frozenset(WORDS)), cycle, object(), lambda: 400)
+functions = Functions(Store("."), start, ())
+calls = [Calls(functions, make(500)).describe(args, {}) for _ in range(2)]
+assert calls[0]["version"] == calls[1]["version"], "pickling has changed the version"
+print(json.dumps(calls[0]))
+"""
+FILES = {
+    "script.py": SCRIPT,
+    "helper.py": "import indirect",
+    "indirect.py": "X = 600",
+    "lazy.py": "X = 700",
+    "tools/__init__.py": "",
+    "tools/deep.py": "from .deeper import X",
+    "tools/deeper.py": "X = 800",
+}
+
+
+class Identity(unittest.TestCase):
+    def describe(self, old="", new="", seed="1"):
+        for folder in ("python", "tools"):
+            os.makedirs(folder, exist_ok=True)
+        self.assertIn(old, "".join(FILES.values()))
+        for name, text in FILES.items():
+            write(name, text.replace(old, new))
+        call = json.loads(python(SCRIPT.replace(old, new), PYTHONHASHSEED=seed).stdout)
+        return call["identity"], call["version"]
+
+    def test_hash_seeds_comments_and_unused_globals_change_nothing(self):
+        first = self.describe()
+        self.assertEqual(self.describe("\ndef ", "\n# moved\n\ndef ", seed="2"), first)
+        self.assertEqual(self.describe("2, 3,", "2, 4,", seed="3"), first)
+        self.assertEqual(self.describe("X = ", "# moved\nX  =  ", seed="4"), first)
+
+    def test_an_edit_gives_another_version_and_a_captured_value_another_call(self):
+        identity, version = self.describe()
+        for old in ("UNUSED, WORDS = 2", "100", "200", "300", "600", "700", "800"):
+            edited = self.describe(old, old + "1")
+            self.assertEqual((edited[0], edited[1] == version), (identity, False), old)
+        for old in ("400", "500", "Point(1"):
+            self.assertNotEqual(self.describe(old, old + "1")[0], identity, old)
+
+    def test_values_that_a_function_can_tell_apart_differ(self):
+        values = [
+            0, 0.0, -0.0, False, None, "0", b"0", bytearray(b"0"), (0,), [0], {0}, frozenset({0}),
+            ("a", "b"), ("ab",), (("a",), "b"), {"a": 1, "b": 2}, {"b": 2, "a": 1}, 10**5000,
+            "\ud800", range(1), range(2), int, float, [].append, [0].append, abs, len,
+        ]
+        self.assertEqual(len({Fingerprint().of(value) for value in values}), len(values))
+        shared = [1]
+        self.assertEqual(Fingerprint().of([shared, shared]), Fingerprint().of([[1], [1]]))

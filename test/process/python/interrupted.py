@@ -1,0 +1,87 @@
+"""A sweep with every kind of trouble, which is interrupted four times."""
+import contextlib
+import os
+import signal
+import subprocess
+import sys
+import unittest
+
+import flockstep
+from support import lines, run, until, write
+
+CALLS = 2000
+SCRIPT = f"""
+    import ctypes, os, resource, signal, sys, time, flockstep, support
+    signal.signal(signal.SIGINT, signal.default_int_handler)
+    resource.setrlimit(resource.RLIMIT_CORE, (0, 0))
+
+    def work(n):
+        support.note("ran", n)
+        # Keeps the run from ending before its interruption.
+        support.until(lambda: n < int(os.environ["LIMIT"]))
+        if n % 97 == 5:
+            raise ValueError(n)
+        if n == 1950:
+            ctypes.string_at(0)
+        if n % 300 == 7 and os.fork() == 0:
+            time.sleep(0 if n % 600 == 7 else 600)
+            return "the child's"
+        return bytes(range(200)) * 10**6 if n == 1111 else n * n
+
+    with flockstep.Executor(workers=2, member_ttl=10) as pool:
+        for call in [pool.submit(work, n) for n in range({CALLS})]:
+            value = call.exception() or call.result()
+            if isinstance(value, bytes):
+                value = value == bytes(range(200)) * 10**6
+            is_crash = isinstance(value, flockstep.CallFailed) and "SIGSEGV" in str(value)
+            support.note("seen", "crash" if is_crash else repr(value))
+"""
+
+
+def expected(n):
+    return f"ValueError({n})" if n % 97 == 5 else {1950: "crash", 1111: "True"}.get(n, str(n * n))
+
+
+def processes_here():
+    found = set()
+    for pid in filter(str.isdigit, os.listdir("/proc")):
+        with contextlib.suppress(OSError):
+            if os.readlink(f"/proc/{pid}/cwd") == os.getcwd():
+                found.add(int(pid))
+    return found
+
+
+def children(pid):
+    return [int(child) for child in lines(f"/proc/{pid}/task/{pid}/children")[0].split()]
+
+
+class Interrupted(unittest.TestCase):
+    def sweep(self, seen, number=0, kills_master=False):
+        for witness in ("ran", "seen"):
+            write(witness, "")
+        others = processes_here()
+        script = subprocess.Popen(
+            [sys.executable, "-Wignore", "sweep.py"],
+            env={**os.environ, "LIMIT": str(seen + 300)},
+            start_new_session=True,
+        )
+        until(lambda: len(lines("seen")) >= seen or script.poll() is not None)
+        for pid in [script.pid, *(children(script.pid) if kills_master else [])] if number else []:
+            os.killpg(pid, number)
+        self.assertEqual(script.wait(), -number)
+        until(lambda: processes_here() <= others)
+        self.assertEqual(lines("seen"), [expected(n) for n in range(max(seen, len(lines("seen"))))])
+        self.assertEqual(self.finished & set(map(int, lines("ran"))), set())
+        self.finished |= {row["args"][0] for row in flockstep.Job("flockstep-out").results()}
+        self.assertLessEqual(set(range(len(lines("seen")))), self.finished)
+
+    def test_2000_calls_are_right_and_no_finished_one_runs_again(self):
+        write("sweep.py", SCRIPT)
+        self.finished = set()
+        self.sweep(200, signal.SIGINT)
+        self.sweep(650, signal.SIGINT)
+        self.sweep(1050, signal.SIGKILL)
+        self.sweep(1500, signal.SIGKILL, kills_master=True)
+        self.sweep(CALLS)
+        self.assertEqual(lines("ran").count("1950"), 3)
+        run("flockstep", "verify")

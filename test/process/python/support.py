@@ -1,0 +1,47 @@
+"""Each test runs in a process and an empty directory of its own (../python-executor.test.ts)."""
+import os
+import pathlib
+import subprocess
+import sys
+import textwrap
+import time
+
+PATIENCE_SECONDS = 300
+
+
+def until(is_so):
+    deadline = time.monotonic() + PATIENCE_SECONDS
+    while not is_so():
+        assert time.monotonic() < deadline, "waited in vain"
+        time.sleep(0.02)
+
+
+def note(file, text=""):
+    with open(file, "a") as witness:
+        witness.write(f"{text}\n")
+
+
+def lines(file):
+    return pathlib.Path(file).read_text().splitlines() if os.path.exists(file) else []
+
+
+def write(file, text):
+    pathlib.Path(file).write_text(textwrap.dedent(text))
+
+
+def held(name):
+    """Runs until a file of this name exists."""
+    note("begun", name)
+    until(lambda: os.path.exists(name))
+    return name
+
+
+def run(*words, **variables):
+    ran = subprocess.run(words, capture_output=True, text=True, env={**os.environ, **variables})
+    assert ran.returncode == 0, ran.stdout + ran.stderr
+    return ran
+
+
+def python(text, *words, **variables):
+    write("script.py", text)
+    return run(sys.executable, "script.py", *words, **variables)

@@ -1,0 +1,16 @@
+/** Lets Python programs use the package of this repository, with its build as the runtime. */
+import { spawnSync } from 'node:child_process';
+import { join } from 'node:path';
+import { repository } from '../process/targets/support.ts';
+
+const interpreterOf = (name: string): string =>
+  spawnSync(name, ['-c', 'import cloudpickle, sys; print(sys.executable)'], {
+    encoding: 'utf8',
+  }).stdout?.trim() ?? '';
+
+/** An interpreter that has cloudpickle, or ''. */
+export const PYTHON = interpreterOf('python3') || interpreterOf('/usr/bin/python3');
+
+export const missingCloudpickle = PYTHON === '' && 'needs the package python3-cloudpickle';
+
+export const PACKAGE_PATH = join(repository, 'src/python');
