@@ -34,7 +34,7 @@ import {
   type View,
 } from '../records/record-kinds.ts';
 import { RESULT, RESULT_BYTES_MAX, type Result } from '../records/result.ts';
-import { decodeSnapshot } from '../ledger/rules/snapshot.ts';
+import { atOnce, decodeSnapshot } from '../ledger/rules/snapshot.ts';
 import { latestViewNumber } from '../members/rules/view.ts';
 import { damagedEndings, isEndingsName } from '../ledger/endings.ts';
 import { auditEvidence } from '../proof/evidence.ts';
@@ -294,10 +294,7 @@ const restoredAt = (
   try {
     const bytes = directory.readFresh(layout.snapshot(epoch, shard, number), SNAPSHOT_BYTES_MAX);
     if (bytes === null) return 'is gone';
-    const steps = decodeSnapshot(bytes, { epoch, shard, shards });
-    let step = steps.next();
-    while (step.done !== true) step = steps.next();
-    const restored = step.value;
+    const restored = atOnce(decodeSnapshot(bytes, { epoch, shard, shards }));
     if (!restored.ok) return restored.reason;
     return restored.header.number === number ? restored.state : 'says another number than its name';
   } catch (error) {

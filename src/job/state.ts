@@ -6,7 +6,7 @@
  *
  *   root is alive                         its overview, one small file
  *   root has left with every item done    the totals in its register
- *   otherwise                             the whole ledger
+ *   otherwise                             the ledger's snapshots, summaries and last transactions
  */
 import { campaignOf, type Campaign } from '../records/exploration/entry.ts';
 import { isFlockstepError } from '../records/errors.ts';
@@ -15,18 +15,11 @@ import type { Abort, Evidence, Frame, Overview, View } from '../records/record-k
 import { diedWhileListing } from '../ledger/rules/shard-owners.ts';
 import { countsOf, publicCounts } from '../ledger/rules/summary.ts';
 import { lastSelection } from '../ledger/selection/selections.ts';
-import { displayFailure, displayHost } from '../work/work-status.ts';
 import { absentHosts } from './absent-hosts.ts';
+import { latestFailures, type Failure } from './latest-failures.ts';
 import { NO_REGISTER, type MemberLiveness, type ViewLiveness } from './liveness.ts';
-import type { JobLedger, JobReader } from './open.ts';
+import type { JobReader } from './open.ts';
 import { openCount, type AbsentHost } from './rules/why.ts';
-
-const FAILURES_MAX = 10;
-
-type Failure = Pick<
-  Overview['failures'][number],
-  'host' | 'item' | 'name' | 'reason' | 'said' | 'agoMs'
->;
 
 export type MasterState = View['members'][number] &
   MemberLiveness & {
@@ -108,31 +101,6 @@ export const stateFromOverview = (
   };
 };
 
-const failuresIn = ({ states, endings }: JobLedger, now: number): Failure[] =>
-  states.flatMap(({ items, failed }) =>
-    [...failed].flatMap((item): Failure[] => {
-      const [state, ending] = [items.get(item), endings.get(item)];
-      if (state === undefined || ending?.token !== state.grants) return [];
-      const { startedAt, durationMs, host = '' } = ending.result;
-      if (startedAt === undefined) return [];
-      const { reason = state.reason, last = '' } = ending;
-      const shown = displayFailure({ item, name: state.name }, { reason, said: last });
-      return [
-        { ...shown, host: displayHost(host), agoMs: Math.max(0, now - startedAt - durationMs) },
-      ];
-    }),
-  );
-
-/** Omits items that failed because their masters died, since no command of theirs has ended. */
-const latestFailures = (ledger: JobLedger, now: number): Failure[] => {
-  let failures = failuresIn(ledger, now);
-  if (failures.length < Math.min(FAILURES_MAX, countsOf(ledger.states).failed)) {
-    ledger.allEndings();
-    failures = failuresIn(ledger, now);
-  }
-  return failures.toSorted((a, b) => b.agoMs - a.agoMs).slice(-FAILURES_MAX);
-};
-
 /** If root left with every item done, the ledger has not changed since, and its totals are final. */
 const finalTotals = (root: Frame | null): LedgerCounts | null => {
   const totals = root?.lifecycle === 'left' ? root.work?.totals : undefined;
@@ -212,7 +180,7 @@ const readProgress = async (job: JobReader, isDiagnosis: boolean): Promise<JobSt
     isIncomplete,
     isPaused: paused,
     leftMs: null,
-    failures: ledger === null || isDiagnosis ? [] : latestFailures(ledger, job.ports.clock.wall()),
+    failures: ledger === null || isDiagnosis ? [] : latestFailures(job.ports, ledger.states),
     proof,
     abort,
     ageMs: 0,

@@ -94,6 +94,8 @@ export class Ledger {
       shards,
       incarnation,
       snapshotEvery: options.snapshotEvery ?? SNAPSHOT_EVERY_DEFAULT,
+      stretchBytes: options.stretchBytes,
+      packedItemsMin: options.packedItemsMin,
       lockTimeoutMs: options.lockTimeoutMs ?? LOCK_TIMEOUT_MS,
       visibilityPatienceMs: options.visibilityPatienceMs ?? VISIBILITY_TIMEOUT_MS,
       counters: this.counters,

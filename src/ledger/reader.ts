@@ -20,6 +20,8 @@ export interface LedgerReaderOptions {
   readonly visibilityPatienceMs?: number;
   /** See `LedgerOptions.origin`. */
   readonly origin?: string;
+  /** See `ReaderContext`. */
+  readonly summariesUntil?: number;
   /** Called for each transaction that is read, shard by shard and in order. */
   readonly applied?: (transaction: Transaction) => void;
 }
@@ -29,6 +31,7 @@ export const readerContext = (options: LedgerReaderOptions, ports: LedgerPorts):
   epoch: options.epoch,
   shards: options.shards,
   visibilityPatienceMs: options.visibilityPatienceMs ?? VISIBILITY_TIMEOUT_MS,
+  summariesUntil: options.summariesUntil,
   counters: freshCounters(),
   ended: () => null,
   beforeApply: (transaction) => options.applied?.(transaction),

@@ -61,6 +61,10 @@ export interface LedgerOptions extends LedgerView {
   readonly filesOf?: ResultPort['resultFiles'];
   /** The least number of transactions of a shard between two snapshots. */
   readonly snapshotEvery?: number;
+  /** The bytes of a shard's transactions that one summary covers (shard/summaries.ts). */
+  readonly stretchBytes?: number;
+  /** The least number of items that are not done, in all shards, for a snapshot with packs. */
+  readonly packedItemsMin?: number;
   /** While this is false, requests that end an attempt wait, and the others pass them [P-194]. */
   readonly mayPublish?: () => boolean;
   /** The current batching delay for results. */
@@ -80,6 +84,11 @@ export interface ReaderContext {
   readonly shards: number;
   readonly visibilityPatienceMs: number;
   readonly counters: LedgerCounters;
+  /**
+   * Lets `recover` skip transactions up to this number by their summaries. No listener hears of
+   * those.
+   */
+  readonly summariesUntil?: number | undefined;
   /** The error that ended the ledger, or null. */
   ended(): Error | null;
   /** Called before each transaction is applied, with the state that precedes it. */
@@ -93,6 +102,9 @@ export interface LedgerContext extends ReaderContext {
   readonly incarnation: string;
   readonly lockTimeoutMs: number;
   readonly snapshotEvery: number;
+  /** For these two, see `LedgerOptions`. */
+  readonly stretchBytes?: number | undefined;
+  readonly packedItemsMin?: number | undefined;
   /** True while no transaction may begin, because the ledger is frozen, stopped or failed. */
   halted(): boolean;
   /** See `LedgerOptions`. */

@@ -92,6 +92,14 @@ export const layout = {
   ): SharedPath => `epochs/${epoch}/ledger/${place.shard}/${place.segment}/${number}.json`,
   snapshot: (epoch: string, shard: number, number: number): SharedPath =>
     `epochs/${epoch}/ledger/${shard}/snapshot-${number}.jsonl`,
+  /** See ledger/shard/summaries.ts. */
+  summaries: (epoch: string, shard: number): SharedPath =>
+    `epochs/${epoch}/derived/summaries/${shard}`,
+  summary: (
+    epoch: string,
+    shard: number,
+    { since, number }: { readonly since: number; readonly number: number },
+  ): SharedPath => `epochs/${epoch}/derived/summaries/${shard}/${since}-${number}.jsonl`,
   /** The endings of a retired segment, named after its first transaction. */
   endings: (epoch: string, shard: number, first: number): SharedPath =>
     `epochs/${epoch}/ledger/${shard}/endings-${first}.json`,

@@ -1,6 +1,7 @@
 /** `add`: brings a list of items into the selection, and runs failed items again [P-246]. */
 import type { ControlAdded } from '../records/generated/control-added.ts';
 import type { NewItem } from '../ledger/rules/requests.ts';
+import { FLAG } from '../ledger/rules/pack.ts';
 import { hasResult, isSelected } from '../ledger/rules/selection.ts';
 import { CorrectedInputs } from '../ledger/selection/corrected-inputs.ts';
 import type { Selector } from '../ledger/selection/selector.ts';
@@ -28,11 +29,11 @@ const counted = (kinds: readonly Kind[]): ControlAdded => {
 
 /** The failed items of a selection, also if the next run has set them aside for now. */
 const failedIn = (selector: Selector, selection: number): string[] =>
-  selector.states.flatMap(({ failed, setAside, items }) =>
-    [...failed, ...setAside].filter((item) => {
-      const state = items.get(item);
-      return state?.phase === 'failed' && isSelected(state, selection);
-    }),
+  selector.states.flatMap(({ items: { packed } }) =>
+    Array.from(
+      packed.where(FLAG.failed, (pack, row) => pack.selection(row) >= selection),
+      (entry) => packed.key(entry),
+    ),
   );
 
 /**

@@ -51,7 +51,7 @@ export const storedSelector = async (
   positions: readonly number[] = [],
 ): Promise<Selector> => {
   const job = await readJob(ports, epoch);
-  const options = { epoch, shards: job.shards };
+  const options = { epoch, shards: job.shards, summariesUntil: Infinity };
   const logs = outsideLogs(options, ports, view);
   await recoverShards(logs, options, ports);
   for (const [shard, position] of positions.entries()) await logs[shard]?.readUntil(position);

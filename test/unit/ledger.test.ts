@@ -67,7 +67,10 @@ test('shard of an item is its first 32 bits modulo the shards', () => {
 
 test('a transaction that can not be the next one is refused and leaves the state as it was', (t) => {
   const state = started(3);
-  const plain = () => structuredClone({ ...state, items: [...state.items] });
+  const plain = () =>
+    Object.values(state).map((part: string | number | Iterable<unknown>) =>
+      typeof part === 'object' ? structuredClone([...part]) : part,
+    );
   const before = plain();
   const table: [string, Operation[], Partial<Transaction>][] = [
     ['epoch', [claim(0, 1)], { epoch: 'f'.repeat(64) }],

@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Ledger } from '../../src/ledger/ledger.ts';
-import { PendingQueue } from '../../src/ledger/rules/order.ts';
-import { World, incarnationOf, newItem, seeded } from '../support/ledger-world.ts';
+import { doneState, ItemTable } from '../../src/ledger/rules/item-table.ts';
+import { World, incarnationOf, itemOf, newItem, seeded } from '../support/ledger-world.ts';
 
 const [first, second] = [incarnationOf(0), incarnationOf(1)];
 const range = (count: number): number[] => Array.from({ length: count }, (_, index) => index);
@@ -29,23 +29,23 @@ const alone = async (world = new World(1), more = {}): Promise<Ledger> => {
 test('the queue of a shard equals a sorted list after any additions and removals', () => {
   const random = seeded(7);
   const below = (count: number): number => Math.floor(random() * count);
-  const queue = new PendingQueue();
+  const items = new ItemTable();
   const model = new Map<string, { rank: number; position: number; attempts: 0 }>();
   for (let step = 0; step < 12_000; step++) {
-    const item = `${below(3_000)}`;
+    const item = itemOf(below(3_000));
     model.delete(item);
-    if (random() < (step < 8_000 ? 0.2 : 0.9)) queue.delete(item);
+    if (random() < (step < 8_000 ? 0.2 : 0.9)) items.set(item, doneState(1, ''));
     else {
       const state = { rank: below(3), position: 1 + below(200), attempts: 0 } as const;
       model.set(item, state);
-      queue.add(item, state);
+      items.set(item, { ...doneState(1, ''), phase: 'pending', ...state });
     }
     if (step % 1_000 !== 999) continue;
     const sorted = [...model].toSorted(
       ([, a], [, b]) => a.rank - b.rank || a.position - b.position,
     );
     assert.deepEqual(
-      [...queue],
+      [...items.index('pending')],
       sorted.map(([key]) => key),
     );
   }

@@ -6,11 +6,13 @@ import type { Operation } from '../../src/records/items/item.ts';
 import { TRANSACTION } from '../../src/records/record-kinds.ts';
 import { segmentName, segmentStart } from '../../src/records/segment.ts';
 import { checkState } from '../../src/ledger/rules/invariants.ts';
-import { DoneTable, ItemTable, doneState } from '../../src/ledger/rules/item-table.ts';
+import { DoneTable } from '../../src/ledger/rules/done-table.ts';
+import { ItemTable, doneState } from '../../src/ledger/rules/item-table.ts';
 import { applyTransaction, emptyShard, type ShardState } from '../../src/ledger/rules/ledger.ts';
 import { prepare, type Request } from '../../src/ledger/rules/requests.ts';
 import {
   SNAPSHOT,
+  atOnce,
   decodeSnapshot,
   difference,
   encodeSnapshot,
@@ -74,17 +76,11 @@ const busyShard = (done = 3): ShardState => {
   return state;
 };
 
-const run = <T>(steps: Generator<void, T>): T => {
-  let step = steps.next();
-  while (step.done !== true) step = steps.next();
-  return step.value;
-};
-
 const bytesOf = (state: ShardState): Buffer =>
-  Buffer.from(run(encodeSnapshot(captureShard(state), incarnationOf(0))));
+  Buffer.from(atOnce(encodeSnapshot(captureShard(state), incarnationOf(0))));
 
 const restored = (bytes: Uint8Array): Restored =>
-  run(decodeSnapshot(bytes, { epoch, shard: 0, shards: 1 }));
+  atOnce(decodeSnapshot(bytes, { epoch, shard: 0, shards: 1 }));
 
 test('a shard restored from a snapshot says the same, and grants in the same order', () => {
   const state = busyShard(2000);

@@ -3,7 +3,7 @@ import { FlockstepError, refuseUsage } from '../../records/errors.ts';
 import { Combinations, type ValueSource } from '../../records/items/combinations.ts';
 import { suspectPlaceholders } from '../../command/expansion.ts';
 import type { ItemNeeds } from '../../records/items/needs.ts';
-import { BINARY_TABLE, readTable, type TableOptions } from './table.ts';
+import { BINARY_TABLE, readTable, type TableOptions, type TableRow } from './table.ts';
 import { ITEMS_MAX, decode, readBytes, shownAs, withNewlines, type Access } from './text.ts';
 import { isWorkbook } from './workbook.ts';
 
@@ -57,18 +57,27 @@ interface Line {
 /**
  * The non-empty lines with their numbers. Trailing whitespace is dropped unless lines end with NUL.
  */
+function* linesOf(whole: string, endsWithNul: boolean): Generator<Line> {
+  for (let start = 0, line = 1; start < whole.length; line++) {
+    const found = whole.indexOf(endsWithNul ? '\0' : '\n', start);
+    const end = found < 0 ? whole.length : found;
+    const text = endsWithNul ? whole.slice(start, end) : whole.slice(start, end).trimEnd();
+    if (text !== '') yield { line, text };
+    start = end + 1;
+  }
+}
+
+/** Keeps only the text, because objects for its lines would take many times its memory. */
 const readLines = async (
   file: string,
   endsWithNul: boolean,
   access: Access,
-): Promise<{ lines: Line[]; isGuessed: boolean }> => {
+): Promise<{ lines: () => Iterable<Line>; isGuessed: boolean }> => {
   const bytes = await readBytes(file, { endsWithNul, whyNoNul: BINARY_LINES, ...access });
   const { text, isGuessed } = decode(bytes, shownAs(file));
   if (!endsWithNul && text.includes('\0')) refuseUsage(`${shownAs(file)}: ${BINARY_LINES}`);
-  const lines = (endsWithNul ? text.split('\0') : withNewlines(text).split('\n'))
-    .map((each, at) => ({ line: at + 1, text: endsWithNul ? each : each.trimEnd() }))
-    .filter((each) => each.text !== '');
-  return { lines, isGuessed };
+  const whole = endsWithNul ? text : withNewlines(text);
+  return { lines: () => linesOf(whole, endsWithNul), isGuessed };
 };
 
 const whyNotValue = (value: string): string => {
@@ -100,13 +109,14 @@ const loadLines = async (
   access: Access,
 ): Promise<Loaded> => {
   const { lines, isGuessed } = await readLines(file, endsWithNul, access);
-  const entries = lines.map((each): Entry => {
-    const why = whyNotValue(each.text);
-    return why === '' ? { values: [each.text], line: each.line } : { line: each.line, why };
-  });
   return {
     columns: ['1'],
-    entries: () => entries,
+    *entries() {
+      for (const { line, text } of lines()) {
+        const why = whyNotValue(text);
+        yield why === '' ? { values: [text], line } : { line, why };
+      }
+    },
     isDistinct: false,
     remarks: isGuessed ? [guessed(file)] : [],
   };
@@ -137,6 +147,23 @@ const checkPlaceholders = (command: readonly string[], columns: readonly string[
   });
 };
 
+const ROWS_PER_TEXT = 1024;
+
+/** Keeps the entries as JSON outside the heap, which would grow to several times their size. */
+const entriesOf = (columns: readonly string[], rows: readonly TableRow[]): Loaded['entries'] => {
+  const texts: Buffer[] = [];
+  for (let first = 0; first < rows.length; first += ROWS_PER_TEXT) {
+    const entries = rows.slice(first, first + ROWS_PER_TEXT).map(({ line, cells }): Entry => {
+      const why = typeof cells === 'string' ? cells : whyNotRow(columns, cells);
+      return typeof cells === 'string' || why !== '' ? { line, why } : { values: cells, line };
+    });
+    texts.push(Buffer.from(JSON.stringify(entries)));
+  }
+  return function* () {
+    for (const text of texts) yield* JSON.parse(text.toString()) as Entry[];
+  };
+};
+
 const loadTable = async (
   { file, ...options }: Extract<ValuesSpec, { kind: 'table' }>,
   command: readonly string[],
@@ -148,13 +175,9 @@ const loadTable = async (
   const decoded = isWorkbook(bytes) ? null : decode(bytes, shownAs(file));
   try {
     const { columns, rows, remarks } = await readTable(decoded?.text ?? bytes, options, command);
-    const entries = rows.map(({ line, cells }): Entry => {
-      const why = typeof cells === 'string' ? cells : whyNotRow(columns, cells);
-      return typeof cells === 'string' || why !== '' ? { line, why } : { values: cells, line };
-    });
     return {
       columns,
-      entries: () => entries,
+      entries: entriesOf(columns, rows),
       isDistinct: false,
       remarks: [
         ...(decoded?.isGuessed === true ? [guessed(file)] : []),
@@ -207,7 +230,7 @@ const loadCombinations = async (
     if ('file' in from) {
       const { lines, isGuessed } = await readLines(from.file, endsWithNul, access);
       if (isGuessed) remarks.push(guessed(from.file));
-      source = { name: shownAs(from.file), lines };
+      source = { name: shownAs(from.file), lines: [...lines()] };
     } else {
       const lines = from.words.map((text, at) => ({ line: at + 1, text }));
       source = { name: `source ${loaded.length + 1}`, lines };

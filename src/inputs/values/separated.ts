@@ -74,7 +74,9 @@ class Splitter {
       this.at = end + (text.startsWith('\r\n', end) ? 2 : 1);
     } while (text[end] === this.separator);
     this.line += 1;
-    return { row: typedQuotes.length > 0 ? { line, cells, typedQuotes } : { line, cells }, wrong };
+    // An array that has grown keeps room for 16 more cells, and its copy does not.
+    const row = { line, cells: cells.slice() };
+    return { row: typedQuotes.length > 0 ? { ...row, typedQuotes } : row, wrong };
   }
 
   /** The next cell if it is quoted, null if it is plain text, or what is wrong with its quotes. */

@@ -155,6 +155,7 @@ const tableOf = (
     const own = widthOf(row);
     if (own > width)
       return { line, cells: `has ${own} values, and line ${top.line} names ${width} columns` };
+    if (!isHandTyped && cells.length === width && columns.length === width) return { line, cells };
     const valueAt = (index: number): string => {
       const cell = cells[index] ?? '';
       return isHandTyped && typedQuotes?.includes(index) !== true ? cell.trim() : cell;
@@ -218,9 +219,7 @@ const readJsonLines = (text: string): Table => {
  * units.
  */
 const gapsOf = ({ columns, rows }: Table): string[] => {
-  const full = rows.flatMap(({ line, cells }) =>
-    typeof cells === 'string' ? [] : [{ line, cells }],
-  );
+  const full = rows.filter((row): row is Row => typeof row.cells !== 'string');
   const isUsual = columns.map(
     (_, at) => 2 * full.filter(({ cells }) => !isEmpty(cells[at] ?? '')).length > full.length,
   );

@@ -1,5 +1,5 @@
 /**
- * Finds the items of a shard by the identity of their input. Done rows are chained by the first bytes
+ * Finds the held and the done items of a shard by the identity of their input. Done rows are chained by the first bytes
  * of their identity digest, which takes at most 16 bytes per row.
  */
 import { identityOf } from '../../records/items/item-input.ts';
@@ -9,6 +9,7 @@ import type { ItemState } from '../../records/items/item.ts';
 interface Rows {
   readonly count: number;
   find(item: string): number;
+  identityHash(entry: number): number;
   row(entry: number): { readonly id: Uint8Array; readonly name: Uint8Array };
 }
 
@@ -31,8 +32,8 @@ export class IdentityIndex {
     for (const [item, state] of kept) this.replace(item, undefined, state);
   }
 
-  /** Call this for every change of an item. */
-  replace(item: string, before: ItemState | undefined, after: ItemState): void {
+  /** Call this for every change of a held item. */
+  replace(item: string, before: ItemState | undefined, after: ItemState | undefined): void {
     const [from, to] = [keptIdentity(before), keptIdentity(after)];
     if (from === to) return;
     if (to !== null) this.kept.set(to, [...this.keptKeys(to), item]);
@@ -42,7 +43,7 @@ export class IdentityIndex {
     else this.kept.set(from, others);
   }
 
-  /** The items that are not done. */
+  /** The held items. */
   keptKeys(identity: string): readonly string[] {
     return this.kept.get(identity) ?? [];
   }
@@ -51,7 +52,7 @@ export class IdentityIndex {
   doneKeys(digest: Buffer): string[] {
     this.indexNewRows();
     const keys: string[] = [];
-    for (let link = this.last[this.chainOf(digest)] ?? 0; link > 0;) {
+    for (let link = this.last[this.chainOf(digest.readUInt32BE(0))] ?? 0; link > 0;) {
       const entry = link - 1;
       link = this.previous[entry] ?? 0;
       const { id, name } = this.rows.row(entry);
@@ -70,15 +71,14 @@ export class IdentityIndex {
       this.indexedRows = 0;
     }
     for (; this.indexedRows < count; this.indexedRows++) {
-      const chain = this.chainOf(viewOf(this.rows.row(this.indexedRows).name));
+      const chain = this.chainOf(this.rows.identityHash(this.indexedRows));
       this.previous[this.indexedRows] = this.last[chain] ?? 0;
       this.last[chain] = this.indexedRows + 1;
     }
   }
 
   /** Chain 0 is reserved for the many rows without an identity, so that they slow no search. */
-  private chainOf(digest: Buffer): number {
-    const number = digest.readUInt32BE(0);
+  private chainOf(number: number): number {
     return number === 0 ? 0 : 1 + (number % (this.last.length - 1));
   }
 }

@@ -2,7 +2,8 @@
  * The invariants of a shard state. A check returns the first violation, or null. Only the offline
  * audit runs them, because they take time linear in the number of items.
  */
-import type { ItemIndex, ShardState } from './ledger.ts';
+import type { ItemIndex } from './item-table.ts';
+import type { ShardState } from './ledger.ts';
 import { indexOf, shardOf } from './ledger.ts';
 import type { ItemState } from '../../records/items/item.ts';
 import { isEarlierResult } from './selection.ts';

@@ -8,7 +8,7 @@
 import { check } from '../../records/assert.ts';
 import type { Transaction } from '../../records/generated/transaction.ts';
 import { identityOf } from '../../records/items/item-input.ts';
-import { ItemTable } from './item-table.ts';
+import { ItemTable, type ItemIndex } from './item-table.ts';
 import {
   addItem,
   againItem,
@@ -37,7 +37,6 @@ import {
   type Operation,
   type OperationOf,
 } from '../../records/items/item.ts';
-import { PendingQueue } from './order.ts';
 import { segmentName, segmentStart } from '../../records/segment.ts';
 import { inSelection, isEarlierResult, isSelected, isSetAside, selectItem } from './selection.ts';
 
@@ -70,15 +69,19 @@ export interface ShardState {
   readonly features: Set<number>;
   readonly items: ItemTable;
   /** Invariant: an item that is not done is in exactly the index that `indexOf` returns. */
-  readonly pending: PendingQueue;
-  readonly leased: Set<string>;
-  readonly committing: Set<string>;
-  readonly failed: Set<string>;
-  readonly withdrawn: Set<string>;
-  readonly setAside: Set<string>;
+  readonly pending: PendingIndex;
+  readonly leased: ItemIndex;
+  readonly committing: ItemIndex;
+  readonly failed: ItemIndex;
+  readonly withdrawn: ItemIndex;
+  readonly setAside: ItemIndex;
 }
 
-export type ItemIndex = PendingQueue | Set<string>;
+/** Iterates in start order (order.ts). */
+interface PendingIndex extends ItemIndex {
+  /** The items whose last failure asked for a wait. */
+  readonly delayed: ReadonlySet<string>;
+}
 
 /** Null for a done item, which is in no index. */
 export const indexOf = (state: ShardState, item: ItemState): ItemIndex | null => {
@@ -86,15 +89,24 @@ export const indexOf = (state: ShardState, item: ItemState): ItemIndex | null =>
   return isSetAside(item, state.selection) ? state.setAside : state[item.phase];
 };
 
-const beginSelection = (state: ShardState, selection: number): void => {
-  for (const index of [state.pending, state.failed]) {
-    for (const item of index) state.setAside.add(item);
-    index.clear();
-  }
+export const beginSelection = (state: ShardState, selection: number): void => {
+  state.items.packed.beginSelection(selection);
   state.selection = selection;
   state.earlier = state.items.size - state.setAside.size - state.leased.size - state.withdrawn.size;
   state.failedBefore = 0;
 };
+
+const withIndexes = (
+  items: ItemTable,
+): Pick<ShardState, 'items' | 'setAside' | Exclude<ItemState['phase'], 'done'>> => ({
+  items,
+  pending: Object.assign(items.index('pending'), { delayed: items.packed.delayed }),
+  leased: items.leased,
+  committing: items.committing,
+  failed: items.index('failed'),
+  withdrawn: items.index('withdrawn'),
+  setAside: items.index('setAside'),
+});
 
 const NO_INCARNATION = '0'.repeat(32);
 
@@ -119,13 +131,7 @@ export const emptyShard = (
   failedBefore: 0,
   applied: 0,
   features: new Set(),
-  items: new ItemTable(),
-  pending: new PendingQueue(),
-  leased: new Set(),
-  committing: new Set(),
-  failed: new Set(),
-  withdrawn: new Set(),
-  setAside: new Set(),
+  ...withIndexes(new ItemTable(shards)),
 });
 
 /** Whether a member wants to claim this pending item now. */
@@ -238,11 +244,7 @@ export class Draft {
     if (selection > base.selection) beginSelection(base, selection);
     for (const [item, after] of this.changes) {
       const prior = base.items.get(item);
-      if (prior !== undefined) {
-        indexOf(base, prior)?.delete(item);
-        if (isEarlierResult(prior, selection)) base.earlier -= 1;
-      }
-      indexOf(base, after)?.add(item, after);
+      if (prior !== undefined && isEarlierResult(prior, selection)) base.earlier -= 1;
       if (isEarlierResult(after, selection)) base.earlier += 1;
       base.items.set(item, after);
     }

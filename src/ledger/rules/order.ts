@@ -25,7 +25,7 @@ export const positionOf = ({
 
 type Ordered = Pick<
   ItemState,
-  'rank' | 'position' | 'parameters' | 'attempts' | 'losses' | 'exhausted' | 'delay'
+  'rank' | 'position' | 'parameters' | 'attempts' | 'losses' | 'exhausted'
 >;
 
 const turnOf = (item: Ordered): number => {
@@ -88,15 +88,7 @@ export const sharesOf = (
   return shares;
 };
 
-interface Entry extends Priority {
-  readonly item: string;
-  readonly arrival: number;
-}
-
-const BLOCK_ENTRIES_MAX = 512;
-
-const precedes = (one: Entry, other: Entry): boolean =>
-  (byPriority(one, other) || one.arrival - other.arrival) < 0;
+const BLOCK_ROWS_MAX = 512;
 
 /** The first index below `length` that is not `isBefore`, or `length`. */
 const firstNot = (length: number, isBefore: (index: number) => boolean): number => {
@@ -109,64 +101,48 @@ const firstNot = (length: number, isBefore: (index: number) => boolean): number 
   return low;
 };
 
-/** The pending items of a shard: a set that iterates in start order. */
+/** The numbers of a shard's pending rows in start order. A row that arrived later has a higher number. */
 export class PendingQueue {
-  /** The items whose last failure asked for a wait. */
-  readonly delayed = new Set<string>();
-  private readonly entries = new Map<string, Entry>();
-  /** Sorted, and split so that a change moves few entries. Invariant: no block is empty. */
-  private blocks: Entry[][] = [];
-  private arrivals = 0;
+  /** Sorted, and split so that a change moves few rows. Invariant: no block is empty. */
+  private readonly blocks: number[][] = [];
+  private readonly compare: (one: number, other: number) => number;
 
-  get size(): number {
-    return this.entries.size;
+  /** The priority of a row must not change while it is in the queue. */
+  constructor(priorityOfRow: (row: number) => number, rows: Iterable<number>) {
+    this.compare = (one, other) => priorityOfRow(one) - priorityOfRow(other) || one - other;
+    const sorted = [...rows].toSorted(this.compare);
+    for (let at = 0; at < sorted.length; at += BLOCK_ROWS_MAX)
+      this.blocks.push(sorted.slice(at, at + BLOCK_ROWS_MAX));
   }
 
-  has(item: string): boolean {
-    return this.entries.has(item);
+  add(row: number): void {
+    if (this.blocks.length === 0) return void this.blocks.push([row]);
+    const { block, blockAt, at } = this.locate(row);
+    block.splice(at, 0, row);
+    if (block.length > BLOCK_ROWS_MAX)
+      this.blocks.splice(blockAt + 1, 0, block.splice(BLOCK_ROWS_MAX / 2));
   }
 
-  add(item: string, state: Ordered): void {
-    this.delete(item);
-    const { rank, position } = priorityOf(state);
-    const entry = { item, rank, position, arrival: this.arrivals++ };
-    this.entries.set(item, entry);
-    if (state.delay !== undefined) this.delayed.add(item);
-    if (this.blocks.length === 0) return void this.blocks.push([entry]);
-    const { block, blockAt, at } = this.locate(entry);
-    block.splice(at, 0, entry);
-    if (block.length > BLOCK_ENTRIES_MAX)
-      this.blocks.splice(blockAt + 1, 0, block.splice(BLOCK_ENTRIES_MAX / 2));
-  }
-
-  delete(item: string): void {
-    const entry = this.entries.get(item);
-    if (entry === undefined) return;
-    this.entries.delete(item);
-    this.delayed.delete(item);
-    const { block, blockAt, at } = this.locate(entry);
+  /** The row must be in the queue. */
+  delete(row: number): void {
+    const { block, blockAt, at } = this.locate(row);
     block.splice(at, 1);
     if (block.length === 0) this.blocks.splice(blockAt, 1);
   }
 
-  clear(): void {
-    this.entries.clear();
-    this.delayed.clear();
-    this.blocks = [];
+  *[Symbol.iterator](): Generator<number> {
+    for (const block of this.blocks) yield* block;
   }
 
-  *[Symbol.iterator](): Generator<string> {
-    for (const block of this.blocks) for (const { item } of block) yield item;
-  }
-
-  /** Where the entry is, or belongs. There must be a block. */
-  private locate(entry: Entry): { block: Entry[]; blockAt: number; at: number } {
-    const { blocks } = this;
-    const blockAt = firstNot(blocks.length - 1, (index) =>
-      precedes(blocks[index]?.at(-1) as Entry, entry),
+  /** Where the row is, or belongs. There must be a block. */
+  private locate(row: number): { block: number[]; blockAt: number; at: number } {
+    const { blocks, compare } = this;
+    const blockAt = firstNot(
+      blocks.length - 1,
+      (index) => compare(blocks[index]?.at(-1) as number, row) < 0,
     );
-    const block = blocks[blockAt] as Entry[];
-    const at = firstNot(block.length, (index) => precedes(block[index] as Entry, entry));
+    const block = blocks[blockAt] as number[];
+    const at = firstNot(block.length, (index) => compare(block[index] as number, row) < 0);
     return { block, blockAt, at };
   }
 }

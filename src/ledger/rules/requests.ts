@@ -177,17 +177,21 @@ const VERSION_BYTES = 96;
 const versionBytes = ({ programs = [], namedFiles = [] }: AttemptVersions): number =>
   [...programs, ...namedFiles].reduce((sum, { name }) => sum + VERSION_BYTES + 6 * name.length, 0);
 
+/** One result of another job that an item reads, in JSON. */
+const FROM_BYTES = 200;
+
 /** An upper bound of the bytes of an input's texts. A character takes at most six bytes in JSON. */
 const inputBytes = ({
   name,
   origin,
   parameters = [],
-}: Partial<Pick<ItemInput, 'name' | 'origin' | 'parameters'>>): number => {
+  from = [],
+}: Partial<Pick<ItemInput, 'name' | 'origin' | 'parameters' | 'from'>>): number => {
   const values = parameters.reduce(
     (sum, each) => sum + each.name.length + each.value.length + 8,
     0,
   );
-  return 6 * ((name?.length ?? 0) + (origin?.length ?? 0) + values);
+  return 6 * ((name?.length ?? 0) + (origin?.length ?? 0) + values) + FROM_BYTES * from.length;
 };
 
 /** An upper bound of the bytes of one add operation. */

@@ -53,7 +53,7 @@ export const changesIn = (
   const ofCommands = { finished: 0, latest: 0, commands: new Set<string>() };
   const ofEdits = { finished: 0, edited: new Set<string>() };
   for (const { items, selection } of states)
-    for (const [item, state] of items) {
+    for (const [item, state] of items.started()) {
       const { phase, round = 0 } = state;
       const isFinished = phase === 'done' || phase === 'committing' || phase === 'failed';
       if (!isFinished || !isSelected(state, selection)) continue;
@@ -76,9 +76,9 @@ export const changesIn = (
 
 /** The lowest input position (parameter "#") among the open items, or Infinity. */
 export const firstOpenIn = (states: readonly ShardState[]): number => {
-  let first = Infinity;
-  for (const { pending, leased, committing, items } of states)
-    for (const open of [pending, leased, committing])
+  let first = Math.min(...states.map(({ items }) => items.packed.firstPendingPlace()));
+  for (const { leased, committing, items } of states)
+    for (const open of [leased, committing])
       for (const item of open) {
         const place = placeOf(items.get(item)?.parameters);
         if (place < first) first = place;

@@ -22,6 +22,7 @@ export class CorrectedInputs {
   /** `found` are items that were just selected. Resolves to the items that were withdrawn. */
   async withdrawFailed(found: readonly NewItem[]): Promise<TakenLease[]> {
     const { selector } = this;
+    if (!found.some(isFile)) return [];
     const failed = (this.failed ??= this.failedByIdentity());
     const older = found.flatMap((item) => {
       if (failed.size === 0 || !isFile(item)) return [];
@@ -37,10 +38,9 @@ export class CorrectedInputs {
   private failedByIdentity(): Map<string, TakenLease[]> {
     const { selector } = this;
     const found = new Map<string, TakenLease[]>();
-    for (const { failed, setAside, items } of selector.states)
-      for (const item of [...failed, ...setAside]) {
-        const state = items.get(item);
-        if (state?.phase !== 'failed' || state.name === null || !isFile(state)) continue;
+    for (const { items } of selector.states)
+      for (const [item, state] of items.failures()) {
+        if (state.name === null || !isFile(state)) continue;
         const identity = selector.identityOf(state.name, state.origin);
         found.set(identity, [...(found.get(identity) ?? []), { item, token: state.grants }]);
       }

@@ -14,6 +14,8 @@ import type { KnownVersion } from '../../ports/inputs.ts';
 import { identityOf, inputOf, type SizeAndTime } from '../../records/items/item-input.ts';
 import { nameDigest, twinKey } from '../../records/items/item-key.ts';
 import type { ItemState } from '../../records/items/item.ts';
+import { DigestSet } from '../rules/digest-set.ts';
+import { viewOf } from '../rules/hash-index.ts';
 import { shardOf, type ShardState } from '../rules/ledger.ts';
 import type { HeldCancel, NewItem, Outcome, Request } from '../rules/requests.ts';
 import { chunksOf, isNewItem } from '../rules/new-items.ts';
@@ -194,11 +196,10 @@ export class Selector {
    */
   lookup(among: 'job' | 'selection'): (identity: string) => boolean {
     const selection = among === 'job' ? 0 : this.selection;
-    const known = this.states.map(({ items }) => items.names(selection));
-    return (identity) => {
-      const digest = nameDigest(identity).toString('hex');
-      return known.some((names) => names.has(digest));
-    };
+    const rows = this.states.reduce((sum, { items }) => sum + items.notDone + items.done.count, 0);
+    const known = new DigestSet(rows);
+    for (const { items } of this.states) items.collectIdentities(known, selection);
+    return (identity) => known.has(viewOf(nameDigest(identity)), 0);
   }
 
   /** See `KnownFiles.versionsOf`. */

@@ -9,13 +9,17 @@
 import { messageOf } from '../../records/errors.ts';
 import { SNAPSHOT_EVERY_FACTOR_MAX } from '../../records/limits.ts';
 import type { ShardState } from '../rules/ledger.ts';
-import type { CapturedShard } from '../rules/snapshot.ts';
+import { captureShard } from '../rules/snapshot.ts';
 import type { LedgerContext } from '../types.ts';
 import type { Snapshots } from './snapshots.ts';
+import { removeSummaries } from './summaries.ts';
 
 /** The estimated bytes of one item in a snapshot. */
 const KEPT_BYTES = 320;
+const PACKED_BYTES = 100;
 const DONE_BYTES = 56;
+/** Fewer items are read quickly as lines, which every release of the format understands. */
+const PACKED_ITEMS_MIN = 16_384;
 /** A roll that loses the race for its number this often is postponed. */
 const MISSES_MAX = 3;
 const RETRY_MS = 5_000;
@@ -55,13 +59,19 @@ export class Compaction {
     const count = state.number - state.rolled;
     if (count < snapshotEvery || this.#working !== null) return false;
     if (ports.clock.now() < this.#notBeforeMs) return false;
-    const done = state.items.done.count;
-    const cost = (state.items.size - done) * KEPT_BYTES + done * DONE_BYTES;
+    const { notDone, done } = state.items;
+    const keptBytes = this.#isPacked(state) ? PACKED_BYTES : KEPT_BYTES;
+    const cost = notDone * keptBytes + done.count * DONE_BYTES;
     const isWorth = this.#bytes >= cost || count >= SNAPSHOT_EVERY_FACTOR_MAX * snapshotEvery;
     if (!isWorth) return false;
     this.#wantsRoll = true;
     this.#misses = 0;
     return true;
+  }
+
+  /** Keys are digests, so the shards are about equally full. */
+  #isPacked({ items, shards }: ShardState): boolean {
+    return items.notDone * shards >= (this.#context.packedItemsMin ?? PACKED_ITEMS_MIN);
   }
 
   /** Call this when another writer's transaction took the number of the roll. */
@@ -79,7 +89,8 @@ export class Compaction {
    * Writes the snapshot of a finished segment. If other compaction work is running, it is left to a
    * later roll.
    */
-  writeSnapshot(captured: CapturedShard): void {
+  writeSnapshot(state: ShardState): void {
+    const captured = captureShard(state, this.#isPacked(state));
     this.#wantsRoll = false;
     this.#work(
       'a summary of the job could not be written; the next one makes up for it',
@@ -88,6 +99,7 @@ export class Compaction {
         if (!(await this.#snapshots.write(captured, incarnation))) return;
         this.#context.counters.snapshots++;
         this.#covered = await this.#snapshots.coveredTwice();
+        await removeSummaries(this.#context, captured.header);
       },
     );
   }

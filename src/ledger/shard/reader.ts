@@ -16,6 +16,7 @@ import { withRetry } from '../../ports/retry-policy.ts';
 import { damagedTransaction } from './errors.ts';
 import { isSequentialTooSlow } from '../../members/parallel-reads.ts';
 import { Snapshots } from './snapshots.ts';
+import { applySummary, listSummaries } from './summaries.ts';
 import { highestNumber, TRANSACTION_NAME } from '../../records/segment.ts';
 
 const READ_PAUSE_MS_MAX = 100;
@@ -76,7 +77,19 @@ export class ShardReader {
         );
       await ports.clock.sleep(Math.min(pauseMs, READ_PAUSE_MS_MAX));
     }
+    await this.#readSummaries();
     await this.readListed();
+  }
+
+  /** Replays only the transactions between the summaries. */
+  async #readSummaries(): Promise<void> {
+    const { summariesUntil = 0 } = this.#context;
+    if (summariesUntil <= this.state.number) return;
+    for (const stretch of listSummaries(this.#context, this.state.shard)) {
+      if (stretch.number > summariesUntil) continue;
+      if (stretch.since > this.state.number) await this.readListed(stretch.since);
+      if (stretch.since === this.state.number) applySummary(this.#context, this.state, stretch);
+    }
   }
 
   async #findBeginning(): Promise<boolean> {
@@ -100,12 +113,12 @@ export class ShardReader {
     return true;
   }
 
-  async readListed(): Promise<void> {
+  async readListed(until = Infinity): Promise<void> {
     for (;;) {
       const path = this.segmentPath;
       const { directory } = this.#context.ports;
       const names = await withRetry(directory, () => directory.listFresh(path));
-      await this.readUntil(highestNumber(names ?? [], TRANSACTION_NAME));
+      await this.readUntil(Math.min(until, highestNumber(names ?? [], TRANSACTION_NAME)));
       // A missing segment may have been retired.
       if (names === null && (await this.loadNewerSnapshot())) continue;
       if (this.segmentPath === path) return;

@@ -24,12 +24,12 @@ import { wasApplied } from '../rules/lease.ts';
 import type { Operation } from '../../records/items/item.ts';
 import { TRANSACTION_BYTES_MAX } from '../../records/limits.ts';
 import { TRANSACTION, type Transaction } from '../../records/record-kinds.ts';
-import { captureShard } from '../rules/snapshot.ts';
 import { Compaction } from './compaction.ts';
 import type { LedgerContext, Submission } from '../types.ts';
 import { evictedError } from './errors.ts';
 import { acquireShardLock, releaseShardLock } from './lock.ts';
 import { ShardReader } from './reader.ts';
+import { SummaryWriter } from './summaries.ts';
 import { createTransaction } from './transaction-file.ts';
 
 /** Writers take the lock for this long after they have seen another writer's transaction. */
@@ -59,6 +59,9 @@ export class ShardLog {
   readonly #context: LedgerContext;
   readonly #reader: ShardReader;
   readonly #compaction: Compaction;
+  readonly #summaries: SummaryWriter;
+  /** True while this writer replays a log whose missing summaries it writes. */
+  #isMending = false;
   #queue: Submission[] = [];
   #writer: Writer;
   #running: Promise<void> | null = null;
@@ -77,7 +80,14 @@ export class ShardLog {
   constructor(context: LedgerContext, shard: number, writer: Writer) {
     this.#context = context;
     this.#writer = writer;
-    this.#reader = new ShardReader(context, shard, (read, bytes) => this.#onApplied(read, bytes));
+    this.#summaries = new SummaryWriter(context);
+    const beforeApply = (transaction: Transaction, state: ShardState): void => {
+      context.beforeApply?.(transaction, state);
+      this.#summaries.before(state);
+    };
+    this.#reader = new ShardReader({ ...context, beforeApply }, shard, (read, bytes) =>
+      this.#onApplied(read, bytes),
+    );
     this.#compaction = new Compaction(context, this.#reader.snapshots);
   }
 
@@ -103,8 +113,8 @@ export class ShardLog {
     this.#compaction.retire();
   }
 
-  compacted(): Promise<void> {
-    return this.#compaction.settled();
+  async compacted(): Promise<void> {
+    await Promise.all([this.#compaction.settled(), this.#summaries.settled()]);
   }
 
   enterView(writer: Writer): void {
@@ -240,6 +250,8 @@ export class ShardLog {
           if (lock === null) return;
           continue;
         }
+        // A command may exit as soon as it has its answer.
+        if (this.#writer.outside === true) await this.#summaries.settled();
         const answered = new Set(submissions.slice(0, prepared.outcomes.length));
         for (const [index, outcome] of prepared.outcomes.entries())
           submissions[index]?.resolve(outcome);
@@ -371,11 +383,15 @@ export class ShardLog {
     if (isOwn) this.writtenAtMs = now;
     else this.#othersAtMs = now;
     // Capture the state now, because the next transaction may be applied in the same tick.
-    if (isOwn && state.rolled === state.number) this.#compaction.writeSnapshot(captureShard(state));
+    if (isOwn && state.rolled === state.number) this.#compaction.writeSnapshot(state);
+    this.#summaries.after(state, bytes, isOwn || this.#isMending);
   }
 
-  recover(origin: string, isDeferred = false): Promise<void> {
-    return this.#reader.recover(origin, isDeferred);
+  async recover(origin: string, isDeferred = false): Promise<void> {
+    this.#isMending = this.#context.isFollowed?.(this.state.shard) !== false;
+    await this.#reader.recover(origin, isDeferred);
+    this.#isMending = false;
+    if (this.#writer.outside === true) await this.#summaries.settled();
   }
 
   refresh(): Promise<void> {

@@ -13,6 +13,7 @@
  * Snapshots are best effort: only the length of the log depends on them.
  */
 import { FlockstepError, isFlockstepError, messageOf } from '../../records/errors.ts';
+import { capabilityMark } from '../../records/capabilities.ts';
 import { isLackingReason } from '../../records/envelope.ts';
 import { layout } from '../../records/layout.ts';
 import { type ShardState } from '../rules/ledger.ts';
@@ -101,6 +102,8 @@ export class Snapshots {
       const bytes = await this.#inSlices(encodeSnapshot(captured, incarnation));
       if (bytes.length > SNAPSHOT_BYTES_MAX)
         throw new FlockstepError('E_BUDGET', `it would have ${bytes.length} bytes`);
+      for (const capability of captured.header.requires ?? [])
+        await ports.directory.makeDirectory(capabilityMark(capability));
       await ports.directory.createOnce(path, bytes, { maxBytes: SNAPSHOT_BYTES_MAX });
       return true;
     } catch (error) {
