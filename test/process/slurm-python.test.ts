@@ -60,5 +60,13 @@ test(
     await until('the new call', () => site.witnessed('begun').length > begun.length);
     await site.run('flockstep stop --now');
     assert.match((await stopped).stderr, /BrokenExecutor: .*\[E_INTERRUPTED\]/);
+
+    // Neither the stopped call nor those that were stopped in the queue belong to the next script.
+    await site.cluster.untilEmpty();
+    await site.run(`rm hold; FLOCKSTEP_SBATCH=--hold ${sweep} 9; flockstep stop`);
+    await site.run(`sed -i 's/range(int(sys.argv.1.))/[7]/' sweep.py`);
+    assert.equal((await site.run(`${sweep} collect; flockstep wait || true`)).stdout, '49\n');
+    const later = site.witnessed('begun').slice(begun.length);
+    assert.equal(later.map(({ item }) => item).join(), '6,7');
   },
 );

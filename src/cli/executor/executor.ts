@@ -20,6 +20,7 @@ import { deferred } from '../../ports/queues.ts';
 import { refuseUsage } from '../../records/errors.ts';
 import { failedOutcome } from '../run/run.ts';
 import { Channel, type Request } from './channel.ts';
+import { takeOverCalls } from './earlier-calls.ts';
 import { PYTHON_FOLDER } from './hold.ts';
 import { JobLine } from './job-line.ts';
 import { LocalMaster } from './local-master.ts';
@@ -65,10 +66,11 @@ class Session {
     this.calls = new OpenCalls(line, channel, this.requests);
   }
 
-  async run(): Promise<void> {
+  async run(inherited: readonly string[]): Promise<void> {
     const { runner, calls, channel } = this;
     try {
-      calls.inherit(await runner.begin(this.events));
+      calls.inherit(inherited);
+      await runner.begin(this.events);
       await this.poll();
       channel.listen((request) => this.receive(request));
       channel.send({ type: 'ready' });
@@ -148,7 +150,8 @@ export const executor = async (words: readonly string[]): Promise<number> => {
   const channel = new Channel();
   try {
     const line = new JobLine(words.slice(1));
-    await new Session(line, await openDirectories(line), channel).run();
+    const directory = await openDirectories(line);
+    await new Session(line, directory, channel).run(await takeOverCalls(directory));
     return 0;
   } catch (cause) {
     const { error, exitCode } = failedOutcome(cause);

@@ -18,6 +18,7 @@ export class LocalMaster implements Runner {
   readonly isDetached = false;
   workers = Infinity;
   private readonly line: JobLine;
+  private readonly isSilent: boolean;
   private readonly started = deferred();
   private readonly opened = deferred();
   private readonly leaving = new AbortController();
@@ -29,12 +30,13 @@ export class LocalMaster implements Runner {
   private nudge = (): void => {};
 
   constructor(line: JobLine) {
+    const { progress = 'auto', verbose = false } = line.values;
     this.line = line;
+    this.isSilent = ['auto', 'none'].includes(progress) && !verbose;
   }
 
-  async begin({ onNews, onFailure }: RunnerEvents): Promise<readonly string[]> {
-    const { progress = 'auto', verbose = false } = this.line.values;
-    const isSilent = ['auto', 'none'].includes(progress) && !verbose;
+  async begin({ onNews, onFailure }: RunnerEvents): Promise<void> {
+    const { isSilent } = this;
     const parsed = await this.line.ofRun(['--join', ...(isSilent ? ['--quiet'] : [])]);
     const onOutcome = ({ error }: MasterOutcome): void => {
       const text = error?.message ?? 'the job has ended';
@@ -45,7 +47,6 @@ export class LocalMaster implements Runner {
       .catch(onFailure)
       .finally(() => unlinkQuietly(parsed.list));
     await Promise.race([this.started.promise, this.ended]);
-    return [];
   }
 
   private around(run: MasterRunner, onNews: () => void): MasterRunner {
@@ -60,6 +61,7 @@ export class LocalMaster implements Runner {
         feeder: (applyUntil) => (this.applyUntil = applyUntil),
         onEvent: (event) => {
           given.onEvent(event);
+          if (event.kind === 'waiting' && this.isSilent) ports.log.warn({}, event.why);
           if (event.kind === 'progress') this.opened.resolve();
         },
         attempts: {

@@ -14,8 +14,7 @@ export interface Runner {
   readonly isDetached: boolean;
   /** How many calls a master runs at once; Infinity if that is not known. */
   readonly workers: number;
-  /** Resolves to the items of earlier programs that may still run. Throws for wrong options. */
-  begin(events: RunnerEvents): Promise<readonly string[]>;
+  begin(events: RunnerEvents): Promise<void>;
   /** Resolves once requests can be stored. Null if nothing runs, and `hasWork` is false. */
   open(hasWork: boolean): Promise<({ epoch: string } & Pick<AddOptions, 'nextSelection'>) | null>;
   /** Makes the masters take up the requests up to this one. */

@@ -7,11 +7,10 @@ import { openSubmission, scriptOf } from '../../api/steering/queued.ts';
 import { confirm, openSteerable } from '../../api/steering/request.ts';
 import type { RealDirectory } from '../../fs/directory.ts';
 import { unlinkQuietly } from '../../fs/durable.ts';
-import { findJob, portsOf } from '../../job/open.ts';
+import { findJob } from '../../job/open.ts';
+import { lastSelection } from '../../ledger/selection/selections.ts';
 import { FlockstepError } from '../../records/errors.ts';
 import type { StoredRequest } from '../../records/record-kinds.ts';
-import { readAddition } from '../../steering/additions.ts';
-import { itemRequests, readLogEnd } from '../../steering/log.ts';
 import { printWarning } from '../output.ts';
 import { submit } from '../submit/submit.ts';
 import { attachedPath } from './hold.ts';
@@ -37,26 +36,21 @@ export class SubmittedNodes implements Runner {
     this.workers = line.values.workers ?? Infinity;
   }
 
-  async begin({ onFailure }: RunnerEvents): Promise<readonly string[]> {
+  async begin({ onFailure }: RunnerEvents): Promise<void> {
     this.onFailure = onFailure;
-    const submission = await openSubmission(this.directory);
-    if (submission === null) return [];
-    const ports = portsOf(this.directory);
-    const { epoch } = await this.target();
-    const end = await readLogEnd(ports, epoch);
-    const items: string[] = [];
-    for (const { request } of await itemRequests(ports, end, 0))
-      if (request.kind === 'add')
-        for (const { item } of await readAddition(ports, epoch, request.addition)) items.push(item);
-    return items;
   }
 
-  private async target(): Promise<{ epoch: string; nextSelection: number }> {
-    const view = (await findJob(this.directory))?.view;
-    const epoch = view?.epoch ?? (await StoredSubmission.open(this.directory))?.firstEpoch;
-    if (epoch === undefined)
+  private async target(): ReturnType<Runner['open']> {
+    const { directory } = this;
+    const submission = await StoredSubmission.open(directory);
+    if (submission === null)
       throw new FlockstepError('E_DIRECTORY', `the job in ${this.line.output} was removed`);
-    return { epoch, nextSelection: (view?.view ?? 0) + 1 };
+    const { view, continues } = submission.record;
+    const epoch = (await findJob(directory))?.view.epoch ?? submission.firstEpoch;
+    // Once a node has begun its selection, the next one may be that of another program.
+    const hasBegun =
+      continues !== undefined || (await lastSelection(directory, epoch)).selection > view;
+    return hasBegun ? { epoch } : { epoch, nextSelection: view + 1 };
   }
 
   async open(hasWork: boolean): ReturnType<Runner['open']> {

@@ -71,14 +71,18 @@ const lineOf = (fields: Record<string, unknown>, message: string, isVerbose: boo
 };
 
 /** Prints warnings, errors and the notices that are marked for users. Other entries are dropped. */
-const logTo = (progress: Progress, { quiet, isVerbose, progress: mode }: Settings): Log => ({
+const logTo = (
+  progress: Progress,
+  { quiet, isVerbose, progress: mode }: Settings,
+  warns = !quiet,
+): Log => ({
   ...silentLog,
   info: ({ isForPeople, isProgress }, message) => {
     if (isProgress === true && mode === 'none') return;
     if (!quiet && isForPeople === true) progress.print(printable(message));
   },
   warn: (fields, message) => {
-    if (!quiet) progress.print(`warning: ${lineOf(fields, message, isVerbose)}`);
+    if (warns) progress.print(`warning: ${lineOf(fields, message, isVerbose)}`);
   },
   error: (fields, message) => progress.print(lineOf(fields, message, isVerbose)),
 });
@@ -202,7 +206,7 @@ interface MasterHooks {
   readonly onOutcome?: (outcome: MasterOutcome) => void;
   /** Asked before `--notify` reports the end of this master as that of the job. */
   readonly mayNotify?: MayNotify;
-  /** The caller tells the user how the master has ended. */
+  /** The caller reports the end. Warnings are printed even with --quiet. */
   readonly isSilent?: boolean;
 }
 
@@ -237,7 +241,10 @@ const runOne = async (
   const notes = new Notes(settings);
   let outcome: MasterOutcome;
   try {
-    const host = hostOptions(settings, notes.wrap(logTo(progress, settings)));
+    const host = hostOptions(
+      settings,
+      notes.wrap(logTo(progress, settings, hooks.isSilent === true || !settings.quiet)),
+    );
     const ports = await unlessStopped(openHost(host, settings.master), stop.drain);
     const run = leavingWhenIdle(hooks.around?.(runMaster) ?? runMaster, flags);
     outcome = await run(settings.master, notes.follow(ports), {

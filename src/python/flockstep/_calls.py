@@ -15,6 +15,9 @@ from ._sources import source_digests
 from ._store import Store, plain_json
 
 NAME_CHARACTERS_MAX = 160
+ADDRESS = re.compile(r" at 0x[0-9a-fA-F]+")
+UNPRINTABLE = re.compile(r"\s*[\x00-\x1f\ud800-\udfff]\s*")
+ELEMENTS_SHOWN = 8
 
 
 class Brief(reprlib.Repr):
@@ -31,6 +34,13 @@ class Brief(reprlib.Repr):
         bits = value.bit_length()
         return repr(value) if bits <= 128 else f"<int of {bits} bits>"
 
+    def repr_ndarray(self, value: Any, level: int) -> str:
+        if value.ndim <= 1 and value.size <= ELEMENTS_SHOWN:
+            return self.repr1(value.tolist(), level)
+        return f"<{type(value).__name__} {'x'.join(map(str, value.shape))}>"
+
+    repr_DataFrame = repr_Series = repr_ndarray
+
     def line(self, value: object) -> str:
         """Has no addresses, which differ from run to run."""
         try:
@@ -38,7 +48,7 @@ class Brief(reprlib.Repr):
         except Exception:
             # reprlib chooses its method by the name of the class, which a user's class may share.
             text = f"<{type(value).__name__}>"
-        return re.sub(r"\s*[\x00-\x1f\ud800-\udfff]\s*", " ", re.sub(r" at 0x[0-9a-f]+", "", text))
+        return UNPRINTABLE.sub(" ", ADDRESS.sub("", text))
 
 
 brief = Brief().line

@@ -150,7 +150,8 @@ class Loader:
         if any(self._sources.setdefault(module, it) != it for module, it in sources.items()):
             raise Outdated
         initialized = self._initialize(record["initializer"])
-        loaded = Loaded(record, is_edited=sources != record["sources"])
+        is_edited = any(sources.get(module, it) != it for module, it in record["sources"].items())
+        loaded = Loaded(record, is_edited)
         if initialized is not None:
             for variable in initialized.replacing(loaded.variables()):
                 loaded.assign(*variable)

@@ -70,6 +70,11 @@ class Pickler(cloudpickle.CloudPickler):  # type: ignore[misc]
             return look_up, (random_module_of(value), value.__name__)
         if isinstance(value, DEFINITIONS):
             return self.reduce_definition(value)
+        if type(value).__module__ == "dataclasses":
+            # That module compares its markers by identity, and cloudpickle copies some of them.
+            for name, marker in vars(sys.modules["dataclasses"]).items():
+                if marker is value:
+                    return look_up, ("dataclasses", name)
         if isinstance(value, functools.cached_property):
             return functools.cached_property, (value.func,), {"attrname": value.attrname}
         return super().reducer_override(value)

@@ -38,6 +38,7 @@ MAIN = """
         return n if n < 2 else fib(n - 1) + fib(n - 2)
 
     def use(point, kind):
+        assert dataclasses.asdict(point) == {"x": 3}
         return Point((point.scaled(), model, cache["key"], Point.unit, kind))
 
     def nested():
