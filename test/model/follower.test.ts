@@ -1,0 +1,246 @@
+/** The follower and the listing of results agree with a replay of all transactions. */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { columnsOf } from '../../src/cli/commands/results-columns.ts';
+import { csvText } from '../../src/cli/commands/results-text.ts';
+import { findResults, mentionOf } from '../../src/job/results/item-query.ts';
+import type { ItemResult } from '../../src/job/results/item-result.ts';
+import { listingOfJob } from '../../src/job/results/job-listing.ts';
+import { statusesOf } from '../../src/job/results/listing.ts';
+import { resultOf } from '../../src/job/results/rows.ts';
+import { LedgerFollower, type FollowPosition } from '../../src/ledger/follower.ts';
+import { lossesAlone } from '../../src/ledger/rules/lease.ts';
+import { placeOf } from '../../src/records/items/values.ts';
+import { layout } from '../../src/records/layout.ts';
+import { outputLayout } from '../../src/records/output-layout.ts';
+import { compareNames } from '../../src/words/name-order.ts';
+import { temporaryDirectory } from '../support/fs.ts';
+import { JobHistory } from '../support/job-history.ts';
+import { EPOCH, incarnationOf } from '../support/ledger-world.ts';
+import { amount } from '../support/long.ts';
+
+const SEEDS = amount('FLOCKSTEP_SEEDS', 6, 300);
+const STEPS = 150;
+const STATUS = {
+  pending: 'waiting',
+  leased: 'waiting',
+  committing: 'done',
+  done: 'done',
+  failed: 'failed',
+} as const;
+
+const replayed = ({ states, endings }: JobHistory) =>
+  states.flatMap(({ items, selection }) =>
+    [...items].flatMap(([item, state]) => {
+      if (state.phase === 'withdrawn') return [];
+      const status = STATUS[state.phase];
+      const ending = status === 'waiting' ? undefined : endings.get(`${item} ${state.grants}`);
+      return [{ item, state, status, ending, selection }];
+    }),
+  );
+
+const begin = async (seed: number): Promise<JobHistory> => {
+  const history = new JobHistory(seed);
+  history.create();
+  await history.takeOver(true);
+  return history;
+};
+
+/** Knows only what a follower has told it. */
+class Consumer {
+  readonly known = new Map<string, object>();
+  private readonly history: JobHistory;
+  private follower: LedgerFollower;
+  /** Null once it has continued from a stored position, after which a change may repeat. */
+  private told: Set<string> | null = new Set();
+
+  constructor(history: JobHistory) {
+    this.history = history;
+    this.follower = new LedgerFollower(history.ports());
+  }
+
+  restart(): void {
+    const { from } = JSON.parse(JSON.stringify({ from: this.follower.position })) as {
+      from?: FollowPosition;
+    };
+    this.follower = new LedgerFollower(this.history.ports(), { from });
+    this.told = null;
+  }
+
+  async poll(most = Infinity): Promise<number> {
+    let count = 0;
+    for await (const change of this.follower.changes()) {
+      const { item } = change;
+      const before = this.known.get(item);
+      if (change.kind === 'ended') {
+        const { token, status, isCurrent, ending } = change;
+        assert.notEqual(this.told?.has(`${item} ${token}`), true, 'an ending is reported once');
+        this.told?.add(`${item} ${token}`);
+        this.known.set(item, { token, status, isCurrent, ending });
+      } else if (change.kind !== 'selection') this.known.delete(item);
+      else if (before !== undefined)
+        this.known.set(item, { ...before, isCurrent: change.isCurrent });
+      if (++count >= most) break;
+    }
+    return count;
+  }
+
+  async check(): Promise<void> {
+    await this.poll();
+    const expected = replayed(this.history)
+      .filter(({ status }) => status !== 'waiting')
+      .map(({ item, state, status, ending, selection }) => {
+        const isCurrent = state.selection === selection;
+        return [item, { token: state.grants, status, isCurrent, ending }] as const;
+      });
+    assert.deepEqual(this.known, new Map(expected));
+  }
+}
+
+test('followers of any pace know the ended items, also from a stored position', async () => {
+  let retired = 0;
+  for (let seed = 1; seed <= SEEDS; seed++) {
+    const history = await begin(seed);
+    const { world } = history;
+    const paces = [0.5, 0.03].flatMap((chance) =>
+      [false, true].map((restarts) => ({ chance, restarts, consumer: new Consumer(history) })),
+    );
+    const hasty = new Consumer(history);
+    for (let step = 0; step < STEPS; step++) {
+      // This one reads while the master writes, and leaves its polls early.
+      await Promise.all([history.step(), world.chance(0.3) && hasty.poll(1 + history.below(3))]);
+      if (world.chance(0.1)) history.damageDerived();
+      for (const { consumer, restarts } of paces.filter(({ chance }) => world.chance(chance))) {
+        if (restarts && world.chance(0.6)) consumer.restart();
+        await consumer.check();
+      }
+    }
+    await history.kill();
+    await hasty.check();
+    await new Consumer(history).check();
+    retired += world.retired;
+  }
+  assert.ok(retired >= 5 * SEEDS, `${retired} segments were retired`);
+});
+
+/** Compares each row with every other. */
+const rowsOfReplay = (history: JobHistory): ItemResult[] => {
+  const all = replayed(history).map((facts) => {
+    const { item, state, status, ending } = facts;
+    const isLost = status === 'failed' && ending === undefined && (lossesAlone(state) ?? 0) > 0;
+    const published = status === 'done' && state.record !== '' ? outputLayout.result(item) : null;
+    const row = resultOf(item, { ...facts, path: isLost ? outputLayout.failure(item) : published });
+    const time = Number(state.watchedNs ?? ending?.result.watchedNs ?? 0);
+    return { row, time, selection: state.selection ?? 0 };
+  });
+  return all.map(({ row, time, selection }) => {
+    const others = all.filter((other) => row.origin !== null && other.row.origin === row.origin);
+    const superseded = time === 0 && others.some((other) => other.selection > selection);
+    const isRewritten = others.some((other) => other.row.current && other.time > time);
+    return { ...row, superseded, current: row.current && !superseded && !isRewritten };
+  });
+};
+
+const latestOf = (rows: readonly ItemResult[]): ItemResult[] =>
+  rows
+    .filter(({ superseded }) => !superseded)
+    .map((row, _, latest) =>
+      latest.some(({ name, origin }) => name === row.name && origin !== row.origin)
+        ? { ...row, name: row.origin }
+        : row,
+    );
+
+const byKey = (rows: Iterable<ItemResult>): ItemResult[] =>
+  [...rows].toSorted((a, b) => (a.item < b.item ? -1 : 1));
+
+const csvOf = async (rows: ItemResult[], samples: ItemResult[]): Promise<string> => {
+  const columns = columnsOf(samples, {
+    wanted: undefined,
+    isForPeople: false,
+    recordOf: () => null,
+  });
+  return [...(await csvText(rows, columns, { samples }))].join('');
+};
+
+const checkListing = async (history: JobHistory, output: string): Promise<void> => {
+  const job = await history.reader(output);
+  const place = { output, dir: output, storedRowsMin: 0 };
+  const expected = rowsOfReplay(history);
+  const choice = history.below(4);
+  if (choice === 3) {
+    const query = ['v1', 'é "3"', 'p2=v2', 'f3', 'd1/f4'][history.below(5)] as string;
+    const listing = await listingOfJob(job, {
+      ...place,
+      unfinished: true,
+      mentioning: [mentionOf(query)],
+    });
+    const keysIn = (rows: Iterable<ItemResult>) =>
+      findResults(byKey(rows), query).map(({ item }) => item);
+    return assert.deepEqual(keysIn(listing.rows()), keysIn(expected));
+  }
+  const options = { ...place, unfinished: choice === 1, failedOnly: choice === 2 };
+  const statuses = options.failedOnly ? (['failed'] as const) : statusesOf(options);
+  const isWanted = (row: ItemResult): boolean => statuses.some((status) => status === row.status);
+  const listing = await listingOfJob(job, options);
+  const [rows, latest] = [[...listing.rows(statuses)], [...listing.latest(statuses)]];
+  assert.deepEqual(byKey(rows), byKey(expected.filter(isWanted)));
+  assert.deepEqual(byKey(latest), byKey(latestOf(expected).filter(isWanted)));
+  const sorted = rows.toSorted(
+    (a, b) =>
+      placeOf(a.parameters) - placeOf(b.parameters) || compareNames(a.name ?? '', b.name ?? ''),
+  );
+  assert.deepEqual(rows, sorted);
+  const isShown = (row: ItemResult): boolean => isWanted(row) && row.current;
+  const shown = latest.filter(isShown);
+  assert.equal(await csvOf(shown, listing.samples().filter(isShown)), await csvOf(shown, shown));
+};
+
+test('every listing equals the replay, whether the stored one is fresh, stale, damaged or gone', async (t) => {
+  const output = temporaryDirectory(t);
+  let fromStored = 0;
+  for (let seed = 1; seed <= SEEDS; seed++) {
+    const history = await begin(1000 + seed);
+    for (let step = 0; step < STEPS; step++) {
+      await history.step();
+      for (let again = history.world.chance(0.1) ? 3 : 0; again > 0; again--) {
+        if (history.world.chance(0.3)) history.damageDerived();
+        history.reads.length = 0;
+        await checkListing(history, output);
+        if (!history.reads.includes(layout.job(EPOCH))) fromStored += 1;
+      }
+    }
+    await history.kill();
+  }
+  assert.ok(fromStored >= SEEDS, `${fromStored} answers came from a stored listing`);
+});
+
+test('a poll reads each new transaction once, and nothing older', async () => {
+  const history = await begin(7);
+  const consumer = new Consumer(history);
+  for (let step = 0; step < STEPS; step++) await history.step();
+  await consumer.check();
+  const seen = new Set(history.reads.splice(0));
+  for (let step = 0; step < 40; step++) {
+    await history.step();
+    await consumer.check();
+    for (const path of history.reads.splice(0).filter((each) => each.includes('/ledger/'))) {
+      assert.ok(/\/\d+\.json$/.test(path) && !seen.has(path), path);
+      seen.add(path);
+    }
+  }
+  await history.kill();
+  assert.equal(await consumer.poll(), 0);
+});
+
+test('a follower waits for a job, and tells a removed one from a replaced one', async () => {
+  const history = new JobHistory(1);
+  const consumer = new Consumer(history);
+  assert.equal(await consumer.poll(), 0);
+  history.create();
+  await consumer.check();
+  history.world.files.clear();
+  await assert.rejects(consumer.poll(), { code: 'E_DIRECTORY', details: { job: 'removed' } });
+  history.create(incarnationOf(9));
+  consumer.restart();
+  await assert.rejects(consumer.poll(), { code: 'E_DIRECTORY', details: { job: 'replaced' } });
+});

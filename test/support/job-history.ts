@@ -1,0 +1,232 @@
+/**
+ * A job in memory whose real ledger goes through a random history: runs with other inputs, reruns,
+ * failures, cancellations, new roots and masters that die at any call. Every transaction is also kept
+ * aside, so that a replay needs neither snapshots nor files of endings.
+ */
+import assert from 'node:assert/strict';
+import { setImmediate as turn } from 'node:timers/promises';
+import type { RealDirectory } from '../../src/fs/directory.ts';
+import { findJobOver, type JobPorts, type JobReader } from '../../src/job/open.ts';
+import { endingsOf, type Ending } from '../../src/ledger/endings.ts';
+import type { Ledger } from '../../src/ledger/ledger.ts';
+import { applyTransaction, emptyShard, type ShardState } from '../../src/ledger/rules/ledger.ts';
+import type { NewItem } from '../../src/ledger/rules/requests.ts';
+import { contentDigest } from '../../src/records/content.ts';
+import { sealRecord } from '../../src/records/envelope.ts';
+import type { AttemptResult, Lease } from '../../src/records/items/item.ts';
+import { layout } from '../../src/records/layout.ts';
+import { JOB, VIEW, type Transaction } from '../../src/records/record-kinds.ts';
+import { buildResult } from '../../src/records/result.ts';
+import {
+  claimSome,
+  EPOCH,
+  incarnationOf,
+  ORIGIN,
+  someResult,
+  World,
+  type Life,
+} from './ledger-world.ts';
+
+const SHARDS = 2;
+const INPUTS = 14;
+const DIGEST = 'c'.repeat(64);
+
+/** Values, files that share names across two directories, and watched files. */
+const inputOf = (index: number, version: number): NewItem => {
+  const place = { name: '#', value: `${1 + (index % 9)}` };
+  const keyOf = (text: string): string => contentDigest(Buffer.from(text));
+  const common = { bytes: 1, parent: null, adopted: false };
+  if (index < 5) {
+    const name = index === 3 ? 'é "3"' : `v${index}`;
+    const parameters = [place, { name: `p${index % 3}`, value: name }];
+    return { ...common, item: keyOf(name), name, parameters };
+  }
+  const name = `f${index >> 1}`;
+  const file = {
+    ...common,
+    item: keyOf(`${index} ${version}`),
+    name,
+    origin: `d${index % 2}/${name}`,
+  };
+  return index < 12 ? { ...file, parameters: [place] } : { ...file, watchedNs: `${1 + version}` };
+};
+
+export class JobHistory {
+  readonly world: World;
+  /** The ledger as a replay of all transactions gives it, and the endings by item and token. */
+  readonly states = Array.from({ length: SHARDS }, (_, shard) =>
+    emptyShard(EPOCH, shard, SHARDS, ORIGIN),
+  );
+  readonly endings = new Map<string, Ending>();
+  /** The paths that readers have read. */
+  readonly reads: string[] = [];
+  ledger!: Ledger;
+  private life: Life = { dead: false };
+  private view = 0;
+  private selection = 0;
+  private startedAt = 0;
+  private readonly versions = Array.from({ length: INPUTS }, () => 0);
+
+  constructor(seed: number) {
+    this.world = new World(seed);
+    this.world.onLink = (path, bytes) => {
+      if (!/\/ledger\/.*\/\d+\.json$/.test(path)) return;
+      const transaction = JSON.parse(Buffer.from(bytes).toString()) as Transaction;
+      assert.ok(applyTransaction(this.states[transaction.shard] as ShardState, transaction).ok);
+      for (const each of endingsOf(transaction))
+        this.endings.set(`${each.item} ${each.token}`, each);
+    };
+  }
+
+  write(path: string, bytes: Uint8Array): void {
+    this.world.files.set(path, { bytes, born: 0 });
+  }
+
+  /** Writes the view and the job record. */
+  create(incarnation = ORIGIN): void {
+    const about = { epoch: EPOCH, configuration: DIGEST };
+    const cause = { kind: 'founded', joined: [], left: [], evicted: [] };
+    const view = { view: 1, run: 'r', previous: '', members: [], cause };
+    this.world.directories.add(layout.views);
+    this.write(layout.view(1), sealRecord({ schema: VIEW.schema, ...about, ...view }));
+    const job = { shards: SHARDS, incarnation, items: 'named' };
+    this.write(layout.job(EPOCH), sealRecord({ schema: JOB.schema, ...about, ...job }));
+  }
+
+  /** `root` is a real directory of this user. */
+  ports(root = '.'): JobPorts {
+    const ports = this.world.ports();
+    const readFresh = (path: string): Uint8Array | null => {
+      this.reads.push(path);
+      return ports.directory.readFresh(path, Infinity);
+    };
+    const more: Partial<RealDirectory> = {
+      root,
+      readFresh,
+      readPart: (path, offset, length) =>
+        readFresh(path)?.subarray(offset, offset + length) ?? null,
+      replace: async (path, bytes) => this.write(path, bytes),
+    };
+    const directory = { ...ports.directory, ...more } as RealDirectory;
+    return {
+      ...ports,
+      directory,
+      isMissing: () => true,
+      isStopped: () => false,
+      clockLeadMs: () => 0,
+    };
+  }
+
+  /** None of its masters is alive. */
+  async reader(root: string): Promise<JobReader> {
+    const job = await findJobOver(this.ports(root));
+    assert.ok(job !== null);
+    return Object.assign(job, { members: async () => ({ members: [] }) });
+  }
+
+  below(count: number): number {
+    return Math.floor(this.world.random() * count);
+  }
+
+  /** Kills the master. A call that it has begun may still take effect. */
+  async kill(): Promise<void> {
+    this.life.dead = true;
+    for (let turns = 0; turns < 8; turns++) await turn();
+  }
+
+  /** A new root takes over, or begins a new run. */
+  async takeOver(isNewRun: boolean): Promise<void> {
+    await this.kill();
+    const view = ++this.view;
+    if (isNewRun) this.selection = view;
+    this.life = { dead: false };
+    this.world.holders.clear();
+    const rules = { shards: SHARDS, snapshotEvery: 4, maxAttempts: 2, selection: this.selection };
+    this.ledger = this.world.ledger(
+      { incarnation: incarnationOf(view), view, ...rules },
+      this.life,
+    );
+    await this.ledger.recover();
+    for (const lease of this.ledger.committing()) await this.ledger.finishCommit(lease);
+    if (!isNewRun) return;
+    this.versions[this.below(INPUTS)] = view;
+    const inputs = this.versions.map((version, index) => inputOf(index, version));
+    await this.ledger.add(inputs.filter(() => this.world.chance(0.8)));
+  }
+
+  async step(): Promise<void> {
+    const { world } = this;
+    if (world.chance(0.08)) {
+      // The master dies somewhere within this work.
+      void this.work();
+      for (let turns = this.below(30); turns > 0; turns--) await turn();
+      await this.takeOver(world.chance(0.6));
+    } else await this.work();
+  }
+
+  private async work(): Promise<void> {
+    const { ledger } = this;
+    const index = this.below(INPUTS);
+    const input = inputOf(index, this.versions[index] ?? 0);
+    const { item } = input;
+    ledger.compact();
+    const choice = this.below(12);
+    if (choice === 0) await ledger.inputs.submit({ kind: 'cancel', item, reason: 'cancelled' });
+    else if (choice === 1) await ledger.inputs.submit({ kind: 'retry', item });
+    else if (choice === 2) await ledger.add([inputOf(INPUTS - 1, this.below(4))]);
+    else if (choice < 7) await ledger.inputs.repeat(input);
+    else
+      for (const lease of await claimSome(ledger, 1 + this.below(2))) await this.end(ledger, lease);
+  }
+
+  private async end(ledger: Ledger, lease: Lease): Promise<unknown> {
+    const { item, token, name, origin, parameters, watchedNs } = lease;
+    const known = {
+      ...someResult,
+      name,
+      origin,
+      parameters,
+      watchedNs,
+      startedAt: ++this.startedAt,
+    };
+    const result = JSON.parse(JSON.stringify(known)) as AttemptResult;
+    const choice = this.below(12);
+    if (choice === 0) return ledger.miss(lease, 'gone');
+    if (choice === 1) return ledger.inputs.submit({ kind: 'withdraw', item, token });
+    if (choice < 5) return ledger.fail(lease, 'exit status 1', { result, final: choice === 2 });
+    if (choice < 8) return ledger.complete(lease, result);
+    const output = Buffer.from(`line ${this.startedAt}\n`);
+    const stdout = { bytes: output.length, sha256: DIGEST, truncated: false };
+    const execution = {
+      ...result,
+      timedOut: false,
+      stdout,
+      stdoutBase64: output.toString('base64'),
+    };
+    const record = buildResult({
+      epoch: EPOCH,
+      lease,
+      result: execution,
+      attempt: result,
+      files: [],
+    });
+    const sealed = Buffer.from(record).toString().trimEnd();
+    await ledger.beginCommit(lease, contentDigest(record), { sealed });
+    return this.world.chance(0.1) || ledger.finishCommit(lease);
+  }
+
+  /** Removes, cuts or changes some derived files. */
+  damageDerived(): void {
+    for (const [path, { bytes }] of this.world.files) {
+      const choice = path.includes('/derived/') ? this.below(4) : -1;
+      const at = this.below(bytes.length);
+      if (choice === 0) this.world.files.delete(path);
+      if (choice === 1) this.write(path, bytes.subarray(0, at));
+      if (choice === 2)
+        this.write(
+          path,
+          bytes.map((byte, index) => (index === at ? byte ^ 1 : byte)),
+        );
+    }
+  }
+}
