@@ -29,7 +29,7 @@ export interface FollowPosition {
 
 interface FollowOptions {
   readonly from?: FollowPosition | undefined;
-  /** Of the done items, reports only those whose ending has one of these texts in a value. */
+  /** For a single poll: reports the failed items, and the done ones with one of these texts in a value. */
   readonly mentioning?: readonly string[] | undefined;
   /** Reads only the shard of this item. */
   readonly near?: string;
@@ -133,7 +133,10 @@ export class LedgerFollower {
 
   #open(job: Job): void {
     const { from, mentioning, applied } = this.#options;
-    const context = readerContext({ ...job, ...(applied && { applied }) }, this.#ports);
+    const context = readerContext(
+      { ...job, ...(applied ? { applied } : { summariesUntil: Infinity }) },
+      this.#ports,
+    );
     this.#job = job;
     this.#shards = Array.from(
       { length: job.shards },

@@ -141,7 +141,13 @@ export class JobHistory {
     if (isNewRun) this.selection = view;
     this.life = { dead: false };
     this.world.holders.clear();
-    const rules = { shards: SHARDS, snapshotEvery: 4, maxAttempts: 2, selection: this.selection };
+    const rules = {
+      shards: SHARDS,
+      snapshotEvery: 4,
+      stretchBytes: 3000,
+      maxAttempts: 2,
+      selection: this.selection,
+    };
     this.ledger = this.world.ledger(
       { incarnation: incarnationOf(view), view, ...rules },
       this.life,

@@ -1,6 +1,7 @@
 /** Makes the listing of a job from its ledger, or takes the one that an earlier reader has stored. */
 import { basename } from 'node:path';
 import { LedgerFollower } from '../../ledger/follower.ts';
+import { maybeMentioning, maybeWithLastPart } from '../../ledger/rules/item-search.ts';
 import type { ItemTable } from '../../ledger/rules/item-table.ts';
 import { shardOf, type ShardState } from '../../ledger/rules/ledger.ts';
 import { readSources } from '../../ledger/selection/source-catalog.ts';
@@ -119,11 +120,12 @@ class Reading {
           noteItem('reading the job', builder.count);
         }
     };
-    if (unfinished) return add((items) => (mentioning ? openMentioning(items, mentioning) : items));
+    if (unfinished)
+      return add((items) => (mentioning ? maybeMentioning(items, mentioning) : items));
     if (alsoOpen !== undefined) add(alsoOpen(builder.rows()));
     if (!builder.mayHaveNamesakes) return;
     const names = fileNamesOf(builder.rows());
-    add((items) => openNamed(items, names));
+    add((items) => maybeWithLastPart(items, names));
   }
 
   #add({ shard, items }: ShardState, row: ItemResult, state: ItemState, watchedNs?: string): void {
@@ -137,18 +139,6 @@ class Reading {
       watchedNs: state.watchedNs ?? watchedNs ?? null,
     });
   }
-}
-
-function* openMentioning(items: ItemTable, texts: readonly string[]): ReturnType<Choice> {
-  for (const entry of items)
-    if (!hasEnded(entry[1]) && texts.some((text) => JSON.stringify(entry).includes(text)))
-      yield entry;
-}
-
-function* openNamed(items: ItemTable, names: ReadonlySet<string>): ReturnType<Choice> {
-  for (const entry of items)
-    if ([entry[1].name, entry[1].origin].some((text) => names.has(basename(text ?? ''))))
-      yield entry;
 }
 
 /** The failed items, and the done items that may be their namesakes. */

@@ -85,6 +85,8 @@ export class ShardFollower {
    * the position itself was skipped.
    */
   #skipped: { readonly before: ShardState | null } | null = null;
+  /** The number of done items with a new ending. */
+  #reportedDone = 0;
   readonly #mentioning: EndingsQuery['mentioning'];
 
   constructor(
@@ -97,6 +99,8 @@ export class ShardFollower {
     this.#mentioning = mentioning;
     if (position.number === 0)
       this.#skipped = { before: emptyShard(context.epoch, shard, context.shards) };
+    // A summary hides the states before it, which are needed from the position on.
+    const summariesUntil = Math.min(context.summariesUntil ?? 0, position.number || Infinity);
     const listeners: Partial<ReaderContext> = {
       beforeApply: (transaction, state) => {
         context.beforeApply?.(transaction, state);
@@ -108,7 +112,7 @@ export class ShardFollower {
           this.#skipped ??= { before: before.number >= number ? before : null };
       },
     };
-    this.#reader = new ShardReader({ ...context, ...listeners }, shard);
+    this.#reader = new ShardReader({ ...context, ...listeners, summariesUntil }, shard);
   }
 
   get state(): ShardState {
@@ -129,10 +133,12 @@ export class ShardFollower {
   *changes(): Generator<ItemChange, void> {
     if (this.state.number <= this.#position.number) return;
     const reported = new Set<string>();
+    this.#reportedDone = 0;
     for (const ending of this.#newEndings()) {
       const state = this.#endedBy(ending);
       if (state === undefined || reported.has(ending.item)) continue;
       reported.add(ending.item);
+      if (state.phase === 'done') this.#reportedDone += 1;
       yield this.#ended(ending.item, state, ending);
     }
     const others =
@@ -140,7 +146,6 @@ export class ShardFollower {
     let isChecked = false;
     for (const change of others) {
       const lacksEnding = change.kind === 'ended' && change.state.cancelled !== true;
-      if (lacksEnding && change.status === 'done' && this.#mentioning !== undefined) continue;
       // Damage can hide an ending from the search of a transaction's bytes. This reading throws then.
       if (lacksEnding && !isChecked) for (const _ of this.#skippedEndings(true));
       isChecked ||= lacksEnding;
@@ -205,8 +210,15 @@ export class ShardFollower {
     return { kind: 'ended', epoch, item, token: state.grants, status, isCurrent, state, ending };
   }
 
+  /** The items that can have changed without a new ending. */
   *#started(): Generator<readonly [string, ItemState]> {
-    for (const entry of this.state.items) if (entry[1].grants > 0) yield entry;
+    const { items } = this.state;
+    if (this.#mentioning !== undefined) return yield* items.failures();
+    for (const entry of items.started()) {
+      // The done items come last, and decoding them all takes seconds.
+      if (entry[1].phase === 'done' && this.#reportedDone === items.done.items) return;
+      yield entry;
+    }
   }
 
   *#compared(reported: ReadonlySet<string>): Generator<ItemChange> {
