@@ -7,9 +7,11 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { environment, FLOCKSTEP } from '../../bench/product.ts';
+import { helperEnvironment } from '../../src/records/helper-environment.ts';
 import { shellWords } from '../../src/words/words.ts';
 import { killMarked, markedEnvironment } from '../../src/workers/command/process-group.ts';
 import { temporaryDirectory } from '../support/fs.ts';
+import { isLong } from '../support/long.ts';
 import { missingCloudpickle, PACKAGE_PATH, PYTHON } from '../support/python.ts';
 import { repository } from './targets/support.ts';
 
@@ -29,7 +31,8 @@ const runTest = async (context: TestContext, name: string): Promise<void> => {
   writeFileSync(join(bin, 'flockstep'), launcher, { mode: 0o755 });
   const mark = randomUUID();
   const env = {
-    ...markedEnvironment(environment(), mark),
+    ...markedEnvironment(helperEnvironment(environment()).given, mark),
+    LONG: String(isLong),
     FLOCKSTEP: join(bin, 'flockstep'),
     PATH: `${bin}:${process.env['PATH']}`,
     PYTHONPATH: `${PACKAGE_PATH}:${FOLDER}`,

@@ -25,8 +25,10 @@ const DEFAULTS = [
 /** The executor applies these itself, to each call. */
 const OWN = ['rerun', 'retry-failed'];
 /** These choose the inputs, the command or the job, which is the executor's task. */
-const UNFIT =
-  /^(input|each-line|table|from|gather|watch|feedback|replace|dry-run|accept-exit|once-per-content|epoch|cluster-key|size|rank|fail-fast)$/;
+const UNFIT = [
+  ...['input', 'each-line', 'table', 'from', 'gather', 'watch', 'feedback', 'once-per-content'],
+  ...['replace', 'dry-run', 'accept-exit', 'epoch', 'cluster-key', 'size', 'rank', 'fail-fast'],
+];
 /** A joining host decides these by itself. */
 const OF_HOST = ['workers', 'quiet', 'progress', 'json', 'print', 'keep-order', 'max-time'];
 
@@ -50,7 +52,7 @@ export class JobLine {
     this.hasNodes = names.includes('nodes');
     for (const name of names) {
       const keyword = `${name.replaceAll('-', '_')}=`;
-      if (UNFIT.test(name)) refuseUsage(`an executor does not take ${keyword}`);
+      if (UNFIT.includes(name)) refuseUsage(`an executor does not take ${keyword}`);
       if (!this.hasNodes && isFlagOf('submit', name) && !isFlagOf('master', name))
         refuseUsage(`${keyword} is for batch jobs: give nodes= too`);
     }

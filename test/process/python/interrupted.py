@@ -1,4 +1,4 @@
-"""A sweep with every kind of trouble, which is interrupted four times."""
+"""A sweep with every kind of trouble, which is interrupted again and again."""
 import contextlib
 import os
 import signal
@@ -80,7 +80,8 @@ class Interrupted(unittest.TestCase):
         self.finished = set()
         self.sweep(200, signal.SIGINT)
         self.sweep(650, signal.SIGINT)
-        self.sweep(1050, signal.SIGKILL)
+        if os.environ.get("LONG") == "true":
+            self.sweep(1050, signal.SIGKILL)
         self.sweep(1500, signal.SIGKILL, kills_master=True)
         self.sweep(CALLS)
         self.assertEqual(lines("ran").count("1950"), 3)
