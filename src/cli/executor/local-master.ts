@@ -1,5 +1,5 @@
 /** Runs an executor's calls with a master in this process, which other hosts may join. */
-import { unlinkQuietly } from '../../fs/durable.ts';
+import { unlinkQuietlySync } from '../../fs/durable.ts';
 import type { MasterControl } from '../../master/membership.ts';
 import type { MasterOutcome } from '../../members/events.ts';
 import { deferred } from '../../ports/queues.ts';
@@ -43,9 +43,9 @@ export class LocalMaster implements Runner {
       if (this.isHeld) onFailure(new FlockstepError(error?.code ?? 'E_INTERRUPTED', text));
     };
     const around = (run: MasterRunner): MasterRunner => this.around(run, onNews);
-    this.ended = runOrMaster(parsed, { around, onOutcome, isSilent })
+    this.ended = runOrMaster(parsed, { around, onOutcome, isEmbedded: isSilent })
       .catch(onFailure)
-      .finally(() => unlinkQuietly(parsed.list));
+      .finally(() => unlinkQuietlySync(parsed.list));
     await Promise.race([this.started.promise, this.ended]);
   }
 

@@ -6,7 +6,7 @@ import { askForNodes } from '../../api/steering/nodes.ts';
 import { openSubmission, scriptOf } from '../../api/steering/queued.ts';
 import { confirm, openSteerable } from '../../api/steering/request.ts';
 import type { RealDirectory } from '../../fs/directory.ts';
-import { unlinkQuietly } from '../../fs/durable.ts';
+import { unlinkQuietlySync } from '../../fs/durable.ts';
 import { findJob } from '../../job/open.ts';
 import { lastSelection } from '../../ledger/selection/selections.ts';
 import { FlockstepError } from '../../records/errors.ts';
@@ -59,7 +59,7 @@ export class SubmittedNodes implements Runner {
     const last = await openSubmission(this.directory);
     const parsed = await this.line.ofRun([], last === null ? '' : scriptOf(last));
     await replaceFile(attachedPath(this.line.output), '');
-    await submit(parsed, { expectsItems: true }).finally(() => unlinkQuietly(parsed.list));
+    await submit(parsed, { expectsItems: true }).finally(() => unlinkQuietlySync(parsed.list));
     this.hasSubmitted = true;
     return this.target();
   }
@@ -99,6 +99,6 @@ export class SubmittedNodes implements Runner {
 
   async end(): Promise<void> {
     this.expect(false);
-    if (this.hasSubmitted) await unlinkQuietly(attachedPath(this.line.output));
+    if (this.hasSubmitted) unlinkQuietlySync(attachedPath(this.line.output));
   }
 }

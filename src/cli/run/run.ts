@@ -73,8 +73,7 @@ const lineOf = (fields: Record<string, unknown>, message: string, isVerbose: boo
 /** Prints warnings, errors and the notices that are marked for users. Other entries are dropped. */
 const logTo = (
   progress: Progress,
-  { quiet, isVerbose, progress: mode }: Settings,
-  warns = !quiet,
+  { quiet, isVerbose, isEmbedded = false, progress: mode }: Settings,
 ): Log => ({
   ...silentLog,
   info: ({ isForPeople, isProgress }, message) => {
@@ -82,7 +81,7 @@ const logTo = (
     if (!quiet && isForPeople === true) progress.print(printable(message));
   },
   warn: (fields, message) => {
-    if (warns) progress.print(`warning: ${lineOf(fields, message, isVerbose)}`);
+    if (!quiet || isEmbedded) progress.print(`warning: ${lineOf(fields, message, isVerbose)}`);
   },
   error: (fields, message) => progress.print(lineOf(fields, message, isVerbose)),
 });
@@ -146,7 +145,6 @@ const conclude = async (
   settings: Settings,
   report: Report,
   { part, monitoring }: { readonly part: Part; readonly monitoring: MetricsAndNotify | null },
-  isSilent = false,
 ): Promise<number> => {
   if (settings.parent !== null) {
     await printJsonOrNoteFailure(report);
@@ -156,7 +154,7 @@ const conclude = async (
   const final = isFine ? { ...report, exitCode: 0 } : report;
   await monitoring?.endMetrics(withWriteFailures(final).exitCode);
   if (settings.json && part !== 'failure') await printJsonOrNoteFailure(withWriteFailures(final));
-  if (!isSilent) await printMessage(finalText(settings, final, part));
+  if (settings.isEmbedded !== true) await printMessage(finalText(settings, final, part));
   if (part === 'whole') noteEndOfRun(settings, report);
   const last = withWriteFailures(final);
   await monitoring?.end(last, part === 'whole' ? textReport(last, plainContext(settings)) : null);
@@ -206,8 +204,8 @@ interface MasterHooks {
   readonly onOutcome?: (outcome: MasterOutcome) => void;
   /** Asked before `--notify` reports the end of this master as that of the job. */
   readonly mayNotify?: MayNotify;
-  /** The caller reports the end. Warnings are printed even with --quiet. */
-  readonly isSilent?: boolean;
+  /** See `Settings.isEmbedded`. */
+  readonly isEmbedded?: boolean;
 }
 
 const runOne = async (
@@ -241,10 +239,7 @@ const runOne = async (
   const notes = new Notes(settings);
   let outcome: MasterOutcome;
   try {
-    const host = hostOptions(
-      settings,
-      notes.wrap(logTo(progress, settings, hooks.isSilent === true || !settings.quiet)),
-    );
+    const host = hostOptions(settings, notes.wrap(logTo(progress, settings)));
     const ports = await unlessStopped(openHost(host, settings.master), stop.drain);
     const run = leavingWhenIdle(hooks.around?.(runMaster) ?? runMaster, flags);
     outcome = await run(settings.master, notes.follow(ports), {
@@ -283,12 +278,7 @@ const runOne = async (
   const isLastRoot = rank === 0 && outcome.othersGoOn !== true;
   // A joined master has its own batch job, whose log would otherwise stay empty.
   const others = settings.master.join === undefined ? 'failure' : 'line';
-  return conclude(
-    settings,
-    report,
-    { part: isLastRoot ? 'whole' : others, monitoring },
-    hooks.isSilent,
-  );
+  return conclude(settings, report, { part: isLastRoot ? 'whole' : others, monitoring });
 };
 
 const runMany = async (
@@ -364,5 +354,5 @@ export const runOrMaster = async (parsed: Parsed, hooks: MasterHooks = {}): Prom
   const isOnePlace = settings.parent !== null || (size === settings.localMasters && !join);
   const requested = { outputs: requestedOutput(parsed.values, isOnePlace), flags: parsed.values };
   if (settings.localMasters > 1) return runMany(settings, requested);
-  return runOne(settings, requested, hooks);
+  return runOne({ ...settings, isEmbedded: hooks.isEmbedded === true }, requested, hooks);
 };

@@ -28,6 +28,8 @@ export interface Settings extends HostOptions {
   readonly json: boolean;
   readonly quiet: boolean;
   readonly isVerbose: boolean;
+  /** A program reports the master's end. Warnings are printed even if `quiet` is set. */
+  readonly isEmbedded?: boolean;
   /** A requested stop exits with 0. */
   readonly stoppedOk: boolean;
   readonly progress: 'auto' | 'live' | 'lines' | 'none';
