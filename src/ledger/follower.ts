@@ -33,7 +33,9 @@ interface FollowOptions {
   readonly mentioning?: readonly string[] | undefined;
   /** Reads only the shard of this item. */
   readonly near?: string;
-  /** Called for each transaction after the newest snapshots, shard by shard and in order. */
+  /** Uses no summaries, so that every transaction after the newest snapshots is read. */
+  readonly replays?: boolean;
+  /** Called for each transaction that is read, shard by shard and in order. */
   readonly applied?: LedgerReaderOptions['applied'];
 }
 
@@ -132,9 +134,10 @@ export class LedgerFollower {
   }
 
   #open(job: Job): void {
-    const { from, mentioning, applied } = this.#options;
+    const { from, mentioning, applied, replays = false } = this.#options;
+    const summariesUntil = replays ? 0 : Infinity;
     const context = readerContext(
-      { ...job, ...(applied ? { applied } : { summariesUntil: Infinity }) },
+      { ...job, summariesUntil, ...(applied && { applied }) },
       this.#ports,
     );
     this.#job = job;

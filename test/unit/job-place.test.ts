@@ -8,7 +8,7 @@ import { placeAmong, placeOfJob, type NamedPlace } from '../../src/job/locate.ts
 import { linkJobDirectories } from '../../src/fs/job-links.ts';
 import type { ItemState } from '../../src/records/items/item.ts';
 import { layout } from '../../src/records/layout.ts';
-import type { ShardState } from '../../src/ledger/rules/ledger.ts';
+import { emptyShard } from '../../src/ledger/rules/ledger.ts';
 import { goldenError } from '../support/golden.ts';
 import { temporaryDirectory } from '../support/fs.ts';
 
@@ -83,7 +83,7 @@ test('the first word is the directory if a job is there, else an item', (context
 
 test('an item is found by name, its last part, values, place and id', () => {
   const item = (name: string | null, more: Partial<ItemState> = {}): ItemState => ({
-    ...{ phase: 'done', name, bytes: 0, parent: null, adopted: false, grants: 1, attempts: 1 },
+    ...{ phase: 'failed', name, bytes: 0, parent: null, adopted: false, grants: 1, attempts: 1 },
     ...{ owner: '', record: '', reason: '', ...more },
   });
   const values = (place: string, speed: string): Partial<ItemState> => ({
@@ -99,14 +99,16 @@ test('an item is found by name, its last part, values, place and id', () => {
     ['c'.repeat(64), item('config.ini')],
     ['d'.repeat(64), item('cases/hard.cnf', { content: 'f'.repeat(64) })],
     ['e'.repeat(64), item('fast', values('7', 'fast'))],
-    ['abcd'.padEnd(64, '0'), item(null)],
+    ['abcd'.padEnd(64, '0'), item(null, { phase: 'done' })],
     ['1'.repeat(64), item('slow 1 ', values('8', 'slow'))],
     ['2'.repeat(64), item('slow lane 1', values('9', 'slow lane'))],
     ['3'.repeat(64), item('last is empty ')],
     ['9'.repeat(64), item('gone', { phase: 'withdrawn' })],
   ]);
+  const shard = emptyShard('e'.repeat(64), 0, 1);
+  for (const [key, state] of items) shard.items.set(key, state);
   const ask = (query: string): string =>
-    findItems([{ items } as unknown as ShardState], query)
+    findItems([shard], query)
       .map((each) => each.item.slice(0, 1))
       .join('');
   const answers = {

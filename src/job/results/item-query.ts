@@ -1,4 +1,5 @@
 /** Finds the items that a user's query means: by name or its last part, values, position or id. */
+import { maybeMentioning } from '../../ledger/rules/item-search.ts';
 import type { ShardState } from '../../ledger/rules/ledger.ts';
 import type { ItemState, Parameters } from '../../records/items/item.ts';
 import { refuseUsage } from '../../records/errors.ts';
@@ -85,11 +86,21 @@ export const findAmong = <T extends Searchable>(
   return [];
 };
 
-export const findItems = (states: readonly ShardState[], query: string): readonly FoundItem[] =>
-  findAmong(
-    states.flatMap(({ items }) => [...items].filter(([, { phase }]) => phase !== 'withdrawn')),
-    query,
-  );
+/** The row of a done item has only its key, so no other query can fit it. */
+function* candidatesIn({ items }: ShardState, query: string): Generator<[string, ItemState]> {
+  yield* maybeMentioning(items, [mentionOf(query)]);
+  const firstByte = Number.parseInt(query.slice(0, 2), 16);
+  if (isIdPrefix(query))
+    yield* items.doneWhere((entry) => items.done.row(entry).id[0] === firstByte);
+}
+
+export const findItems = (states: readonly ShardState[], query: string): readonly FoundItem[] => {
+  const fitting: [string, ItemState][] = [];
+  for (const shard of states)
+    for (const [item, state] of candidatesIn(shard, query))
+      if (state.phase !== 'withdrawn' && fitsQuery(query, item, state)) fitting.push([item, state]);
+  return findAmong(fitting, query);
+};
 
 /** Of the results that a query fits, those of the last run come first, then the latest contents. */
 export const findResults = (

@@ -78,7 +78,8 @@ class Reading {
 
   async addEnded(mentioning: readonly string[] | undefined): Promise<this> {
     const { onTransaction: applied } = this.#options;
-    const follower = new LedgerFollower(this.#job.ports, { mentioning, applied });
+    const replays = applied !== undefined;
+    const follower = new LedgerFollower(this.#job.ports, { mentioning, applied, replays });
     let shard: ShardState | undefined;
     let total: number | undefined;
     for await (const change of follower.changes()) {

@@ -1,7 +1,7 @@
 /**
- * The outcome of every item of a job, from the ledger and the output directory. Writes nothing,
- * takes no lock, and works while the job runs. If the coordination directory is gone, the output
- * directory alone is used.
+ * The outcome of every item of a job, from the ledger and the output directory. Writes only
+ * derived data, takes no lock, and works while the job runs. If the coordination directory is gone,
+ * the output directory alone is used.
  *
  * Limits:
  * - If a release that kept no endings has retired an item's log segment, only the item's key and

@@ -1,0 +1,60 @@
+/** The stored listing of a job that is large enough to get one, on real files and a real terminal. */
+import assert from 'node:assert/strict';
+import { spawn } from 'node:child_process';
+import { existsSync, truncateSync } from 'node:fs';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { makeLargeJob } from '../../bench/large-job.ts';
+import { noteEndOfRun, storeListingIfDue } from '../../src/cli/run/listing-ahead.ts';
+import { openJob } from '../../src/job/open.ts';
+import { STORED_ROWS_MIN } from '../../src/job/results/job-listing.ts';
+import { layout } from '../../src/records/layout.ts';
+import { temporaryDirectory } from '../support/fs.ts';
+import { isLong } from '../support/long.ts';
+import { capture, CLI } from '../support/processes.ts';
+import { flockstep } from './cli-helpers.ts';
+
+test('a long run stores the listing, which gives the same rows until the job changes', async (t) => {
+  const cwd = temporaryDirectory(t);
+  const output = await makeLargeJob(cwd, { items: STORED_ROWS_MIN + 1, done: STORED_ROWS_MIN });
+  const place = { output, dir: join(output, '.flockstep'), quiet: true };
+  const listing = join(place.dir, layout.listing((await openJob(place.dir, '')).view.epoch));
+  const ask = async (line: string, status = 0): Promise<string> => {
+    const ended = await flockstep(t, line.split(' '), { cwd }).ended;
+    assert.equal(ended.status, status, ended.stderr);
+    assert.ok(!ended.stderr.includes('\r'), 'only a terminal shows progress');
+    return ended.stdout;
+  };
+  const isStoredAfter = async (elapsedSeconds: number, remaining: number): Promise<boolean> => {
+    noteEndOfRun(place, { items: 1_000_000, elapsedSeconds, remaining, exitCode: 0 });
+    await storeListingIfDue();
+    return existsSync(listing);
+  };
+  assert.equal(await isStoredAfter(60, 0), false);
+  assert.equal(await isStoredAfter(3600, 1), false);
+  assert.equal(await isStoredAfter(3600, 0), true);
+  const names = Array.from({ length: STORED_ROWS_MIN }, (_, index) => index + 1);
+  const rows = names.map((name) => `${name}\tresult of ${name}\n`).join('');
+  assert.equal(await ask('results out --columns input,last'), rows);
+  assert.match(await ask(`inspect ${listing}`), /the rows of `results`/);
+  await ask(`cancel out ${STORED_ROWS_MIN + 1}`);
+  assert.equal(await ask('results out --failed --columns input'), `${STORED_ROWS_MIN + 1}\n`);
+  truncateSync(listing, 100_000);
+  await ask(`inspect ${listing}`, 1);
+});
+
+test(
+  'a terminal shows the progress of results, and keeps none of it',
+  { skip: !isLong && 'only in the long form' },
+  async (t) => {
+    const cwd = temporaryDirectory(t);
+    await makeLargeJob(cwd, { items: 100_000 });
+    const command = `"${process.execPath}" "${CLI}" results out --csv >rows.csv`;
+    const env = { ...process.env, TERM: 'xterm', SHELL: '/bin/sh' };
+    const child = spawn('script', ['-qec', command, '/dev/null'], { cwd, env });
+    t.after(() => child.kill());
+    const { stdout } = await capture(child).ended;
+    assert.match(stdout, /reading the job: \d+ items \(\d+%\)/);
+    assert.ok(stdout.endsWith('\r\u001b[K') && !stdout.includes('\n'));
+  },
+);
