@@ -15,7 +15,7 @@ import { FlockstepError } from '../records/errors.ts';
 import { layout } from '../records/layout.ts';
 import { JOB, type Job } from '../records/record-kinds.ts';
 import { readerContext, type LedgerReaderOptions } from './reader.ts';
-import { shardOf, type ShardState } from './rules/ledger.ts';
+import type { ShardState } from './rules/ledger.ts';
 import { lastSelection } from './selection/selections.ts';
 import { ShardFollower, type ItemChange, type ShardPosition } from './shard/follower.ts';
 import type { LedgerPorts } from './types.ts';
@@ -31,8 +31,8 @@ interface FollowOptions {
   readonly from?: FollowPosition | undefined;
   /** For a single poll: reports the failed items, and the done ones with one of these texts in a value. */
   readonly mentioning?: readonly string[] | undefined;
-  /** Reads only the shard of this item. */
-  readonly near?: string;
+  /** Given the number of shards, chooses the only one that is read. */
+  readonly only?: (shards: number) => number;
   /** Uses no summaries, so that every transaction after the newest snapshots is read. */
   readonly replays?: boolean;
   /** Called for each transaction that is read, shard by shard and in order. */
@@ -105,7 +105,7 @@ export class LedgerFollower {
   }
 
   async *#poll(onRead: (shard: ShardFollower) => void): AsyncGenerator<ItemChange> {
-    const { near } = this.#options;
+    const { only } = this.#options;
     const job = await this.#identify();
     if (job === null) return;
     if (this.#job === null) {
@@ -119,7 +119,7 @@ export class LedgerFollower {
       yield* this.#report();
       const { selection, isIncomplete } = await lastSelection(this.#ports.directory, job.epoch);
       for (const shard of this.#shards) {
-        if (near !== undefined && shardOf(near, job.shards) !== shard.state.shard) continue;
+        if (only !== undefined && only(job.shards) !== shard.state.shard) continue;
         await shard.read(job.incarnation);
         this.#isListing ||= isIncomplete || shard.state.selection > selection;
         onRead(shard);

@@ -100,12 +100,15 @@ export class JobHistory {
       this.reads.push(path);
       return ports.directory.readFresh(path, Infinity);
     };
+    const bytesOf = (path: string): Uint8Array =>
+      this.world.files.get(path)?.bytes ?? new Uint8Array();
     const more: Partial<RealDirectory> = {
       root,
       readFresh,
       readPart: (path, offset, length) =>
         readFresh(path)?.subarray(offset, offset + length) ?? null,
-      replace: async (path, bytes) => this.write(path, bytes),
+      append: async (path, bytes) => this.write(path, Buffer.concat([bytesOf(path), bytes])),
+      move: async (path, target) => this.write(target, bytesOf(path)),
     };
     const directory = { ...ports.directory, ...more } as RealDirectory;
     return {

@@ -131,6 +131,6 @@ test('an item is found by name, its last part, values, place and id', () => {
     'ig.ini': '',
   };
   for (const [query, answer] of Object.entries(answers)) assert.equal(ask(query), answer, query);
-  items.delete('c'.repeat(64));
+  shard.items.set('c'.repeat(64), item('config.ini', { phase: 'withdrawn' }));
   assert.equal(ask('config.ini'), 'ab', 'both, since it says too little');
 });

@@ -102,7 +102,10 @@ export class ItemFollower {
   async *entries({ epoch, item }: FollowedItem): AsyncIterable<FollowedEntry> {
     const ports = portsOf(this.job.directory);
     const attempts = new AttemptFollower(join(this.place.dir, layout.logs(epoch)), item);
-    const ledger = new LedgerFollower(ports, { near: item, applied: attempts.note.bind(attempts) });
+    const ledger = new LedgerFollower(ports, {
+      only: (shards) => shardOf(item, shards),
+      applied: attempts.note.bind(attempts),
+    });
     let hasBegun = false;
     for (;;) {
       // The masters are read before the ledger, and the ledger before the logs: if one of them

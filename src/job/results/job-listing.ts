@@ -1,12 +1,13 @@
 /** Makes the listing of a job from its ledger, or takes the one that an earlier reader has stored. */
 import { basename } from 'node:path';
-import { LedgerFollower } from '../../ledger/follower.ts';
+import { LedgerFollower, type FollowPosition } from '../../ledger/follower.ts';
 import { maybeMentioning, maybeWithLastPart } from '../../ledger/rules/item-search.ts';
 import type { ItemTable } from '../../ledger/rules/item-table.ts';
-import { shardOf, type ShardState } from '../../ledger/rules/ledger.ts';
+import type { ShardState } from '../../ledger/rules/ledger.ts';
 import { readSources } from '../../ledger/selection/source-catalog.ts';
-import { hasEnded } from '../../ledger/shard/follower.ts';
+import { hasEnded, type EndedItem } from '../../ledger/shard/follower.ts';
 import { noteItem } from '../../ports/reading-progress.ts';
+import type { StoredListing } from '../../records/generated/stored-listing.ts';
 import type { ItemState } from '../../records/items/item.ts';
 import type { Transaction } from '../../records/record-kinds.ts';
 import type { ResultsPlace } from '../locate.ts';
@@ -66,7 +67,12 @@ const fileNamesOf = (rows: Iterable<ItemResult>): Set<string> => {
 class Reading {
   readonly builder = new ListingBuilder();
   readonly rows: ResultRows;
-  states: readonly ShardState[] = [];
+  /** The shards that may have open items. */
+  states: ShardState[] = [];
+  /** How far each shard was read. */
+  readonly ends: StoredListing['shards'] = [];
+  isCommitting = false;
+  #total: number | undefined;
   readonly #job: JobReader;
   readonly #options: ListOptions;
 
@@ -76,35 +82,43 @@ class Reading {
     this.rows = new ResultRows(options);
   }
 
+  /** Each shard has a follower of its own, so that its state can be freed. */
   async addEnded(mentioning: readonly string[] | undefined): Promise<this> {
     const { onTransaction: applied } = this.#options;
-    const replays = applied !== undefined;
-    const follower = new LedgerFollower(this.#job.ports, { mentioning, applied, replays });
-    let shard: ShardState | undefined;
-    let total: number | undefined;
-    for await (const change of follower.changes()) {
-      if (change.kind !== 'ended') continue;
-      if (shard === undefined || shardOf(change.item, shard.shards) !== shard.shard) {
-        const states = follower.states();
-        shard = states[shardOf(change.item, states.length)] as ShardState;
-        // Keys are digests, so the shards are about equally full.
-        total ??= states.length * (shard.items.done.items + shard.failed.size);
-        this.rows.records.expireTables();
+    const options = { mentioning, applied, replays: applied !== undefined };
+    let from: FollowPosition | undefined;
+    for (let index = 0; index < (from?.shards.length ?? 1); index++) {
+      const follower = new LedgerFollower(this.#job.ports, { ...options, from, only: () => index });
+      let shard: ShardState | undefined;
+      this.rows.records.expireTables();
+      for await (const change of follower.changes()) {
+        shard ??= follower.states()[index] as ShardState;
+        if (change.kind === 'ended') this.#addEnding(shard, change, mentioning === undefined);
       }
-      const isBare = this.#options.mentioning !== undefined;
-      const row = isBare ? endedResult(change) : this.rows.ofIndexed(change);
-      this.#add(shard, row, change.state, change.ending?.result.watchedNs);
-      noteItem('reading the job', this.builder.count, mentioning === undefined ? total : undefined);
+      shard = follower.states()[index];
+      if (shard === undefined) break;
+      this.ends.push({ segment: shard.segment, number: shard.number, last: shard.last });
+      this.isCommitting ||= shard.committing.size > 0;
+      if (mayHaveOpen(shard)) this.states.push(shard);
+      from = follower.position;
     }
-    this.states = follower.states();
     return this;
+  }
+
+  #addEnding(shard: ShardState, ended: EndedItem, isOneOfAll: boolean): void {
+    const isBare = this.#options.mentioning !== undefined;
+    const row = isBare ? endedResult(ended) : this.rows.ofIndexed(ended);
+    this.#add(shard, row, ended.state, ended.ending?.result.watchedNs);
+    // Keys are digests, so the shards are about equally full.
+    if (isOneOfAll) this.#total ??= shard.shards * (shard.items.done.items + shard.failed.size);
+    noteItem('reading the job', this.builder.count, this.#total);
   }
 
   /** Adds the open items that are asked for, and those that can change what another row says. */
   async addOpen(): Promise<void> {
     const { builder, states } = this;
     const { unfinished = false, mentioning, alsoOpen } = this.#options;
-    if (!states.some(mayHaveOpen)) return;
+    if (states.length === 0) return;
     const isHeld = unfinished && states.some(({ leased }) => leased.size > 0);
     const hosts = isHeld ? await liveHosts(this.#job) : null;
     const added = new Set<string>();
@@ -170,15 +184,14 @@ export const listingOfJob = async (job: JobReader, options: ListOptions): Promis
   // Without a new transaction, a record can still be published, and a running item can lose its master.
   const isFinal =
     !rows.omitted.has('record') &&
-    states.every(
-      ({ committing, leased }) => committing.size + (unfinished ? leased.size : 0) === 0,
-    );
+    !reading.isCommitting &&
+    !(unfinished && states.some(({ leased }) => leased.size > 0));
   if (isWhole && isFinal && builder.count >= (options.storedRowsMin ?? STORED_ROWS_MIN))
     await storeListing(job, listing, {
       roots,
-      states,
+      shards: reading.ends,
       fields: !rows.omitted.has('fields'),
-      unfinished: unfinished || !states.some(mayHaveOpen),
+      unfinished: unfinished || states.length === 0,
     });
   return listing;
 };

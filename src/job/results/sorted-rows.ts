@@ -70,11 +70,13 @@ const blocksOf = (sorted: readonly Keyed<string>[]): Uint8Array[] => {
   for (const [at, { value }] of sorted.entries()) {
     text += text === '' ? `[${value}` : `,${value}`;
     if (text.length < BLOCK_CHARACTERS && at < sorted.length - 1) continue;
-    // A copy, because zlib returns a part of a larger buffer.
-    blocks.push(new Uint8Array(deflateRawSync(`${text}]`, { level: constants.Z_BEST_SPEED })));
+    blocks.push(deflateRawSync(`${text}]`, { level: constants.Z_BEST_SPEED }));
     text = '';
   }
-  return blocks;
+  // Copied, because zlib returns each as a part of a larger buffer.
+  const all = Buffer.concat(blocks);
+  let offset = 0;
+  return blocks.map(({ length }) => all.subarray(offset, (offset += length)));
 };
 
 export class RowSorter {

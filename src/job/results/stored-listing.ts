@@ -12,7 +12,6 @@ import { createHash } from 'node:crypto';
 import { statSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { deflateRawSync, inflateRawSync } from 'node:zlib';
-import type { ShardState } from '../../ledger/rules/ledger.ts';
 import { listInJob } from '../../ledger/selection/selections.ts';
 import { contentDigest } from '../../records/content.ts';
 import { openRecord, sealedDigest, sealRecord } from '../../records/envelope.ts';
@@ -84,13 +83,27 @@ const read = async (job: JobReader, needed: Scope): Promise<Listing | null> => {
 export const readStoredListing = (job: JobReader, needed: Scope): Promise<Listing | null> =>
   read(job, needed).catch(ignoreFailure);
 
-interface Basis extends Scope {
-  readonly states: readonly ShardState[];
-}
+type Basis = Scope & Pick<StoredListing, 'shards'>;
+
+/** Writes group by group, because one buffer for the whole file would double the memory of the rows. */
+const replaceWith = async (
+  { directory, ports }: JobReader,
+  path: string,
+  groups: readonly (readonly Uint8Array[])[],
+): Promise<void> => {
+  const temporary = `${layout.temporary}/${ports.random.hex(16)}`;
+  try {
+    for (const group of groups) await directory.append(temporary, Buffer.concat(group));
+    await directory.remove(path);
+    await directory.move(temporary, path);
+  } finally {
+    await directory.remove(temporary);
+  }
+};
 
 const store = async (job: JobReader, listing: Listing, about: Basis): Promise<void> => {
   const { directory, view } = job;
-  const shards = about.states.map(({ segment, number, last }) => ({ segment, number, last }));
+  const { shards } = about;
   // The owner of the job may be unable to remove what another user creates in it.
   const isOwn = statSync(directory.root, { throwIfNoEntry: false })?.uid === process.geteuid?.();
   if (!isOwn || !isUnchanged(job, shards)) return;
@@ -101,9 +114,9 @@ const store = async (job: JobReader, listing: Listing, about: Basis): Promise<vo
     runs: runs.map(({ status, blocks }) => ({ status, sizes: blocks.map(({ length }) => length) })),
   };
   const packed = deflateRawSync(JSON.stringify(contents));
-  const parts = [packed, ...runs.flatMap(({ blocks }) => blocks)];
+  const groups = [[packed], ...runs.map(({ blocks }) => blocks)];
   const sum = createHash('sha256');
-  for (const part of parts) sum.update(part);
+  for (const part of groups.flat()) sum.update(part);
   const header = sealRecord({
     schema: STORED_LISTING.schema,
     basis: basisOf(about),
@@ -116,9 +129,9 @@ const store = async (job: JobReader, listing: Listing, about: Basis): Promise<vo
   // Making the samples takes seconds, and a job that was removed meanwhile must not reappear.
   if (!isUnchanged(job, shards)) return;
   await directory.makeDirectory(dirname(layout.listing(view.epoch)));
-  await directory.replace(layout.listing(view.epoch), Buffer.concat([header, ...parts]));
+  await replaceWith(job, layout.listing(view.epoch), [[header], ...groups]);
 };
 
-/** `listing` must hold every ended item of `states`. */
+/** `listing` must hold every item that had ended at `shards`. */
 export const storeListing = async (job: JobReader, listing: Listing, about: Basis): Promise<void> =>
   void (await store(job, listing, about).catch(ignoreFailure));

@@ -8,20 +8,21 @@ import { linesOfTable, openResult, TABLE_BYTES_MAX, type Result } from '../../re
 
 export type TableFiles = Pick<SharedDirectory, 'listFresh' | 'readFresh' | 'readPart'>;
 
-const SCAN_BYTES = 4 * 1024 * 1024;
+const SCAN_BYTES = 1024 * 1024;
 /** Lines are mostly wanted in the order of their writing, so one read serves many. */
 const WINDOW_BYTES = 64 * 1024;
 const [ITEM_KEY, TOKEN_KEY] = [Buffer.from(',"item":"'), Buffer.from(',"token":')];
 const TOKEN_DIGITS_MAX = 16;
 const PAGE_LINES = 4096;
 
-/** The numbers that are kept of a line. `previous` is the line before it in its bucket, or -1. */
-const FIELD = { key: 0, token: 1, table: 2, offset: 3, bytes: 4, previous: 5 } as const;
+/** The numbers that are kept of a line. `previous` is the line before it in its bucket, plus 1. */
+const FIELD = { high: 0, low: 1, token: 2, table: 3, offset: 4, bytes: 5, previous: 6 } as const;
 const FIELDS = Object.keys(FIELD).length;
 const BUCKETS = 2 ** 18;
 
-/** 52 bits of an item's key. With the bucket's 18 they tell the items of any job apart. */
-const shortKeyOf = (item: string): number => Number.parseInt(item.slice(-13), 16);
+/** 64 bits of an item's key. With the bucket's 18 they tell the items of any job apart. */
+const shortKeyOf = (item: string): number[] =>
+  [item.slice(-16, -8), item.slice(-8)].map((digits) => Number.parseInt(digits, 16));
 const bucketOf = (item: string): number => Number.parseInt(item.slice(0, 5), 16) % BUCKETS;
 
 interface Table {
@@ -43,7 +44,7 @@ export class TableIndex {
   readonly #files: TableFiles;
   readonly #folder: string;
   readonly #tables: Table[] = [];
-  readonly #pages: Float64Array[] = [];
+  readonly #pages: Uint32Array[] = [];
   /** The last line of each bucket, plus 1. */
   readonly #buckets = new Uint32Array(BUCKETS);
   #lines = 0;
@@ -75,17 +76,21 @@ export class TableIndex {
   linesOf(item: string, epoch = ''): TableLine[] {
     if (this.#isExpired) this.#update();
     const lines: TableLine[] = [];
-    const key = shortKeyOf(item);
+    const [high, low] = shortKeyOf(item);
     for (let line = (this.#buckets[bucketOf(item)] ?? 0) - 1; line >= 0;) {
-      const page = this.#pages[Math.floor(line / PAGE_LINES)] as Float64Array;
+      const page = this.#pages[Math.floor(line / PAGE_LINES)] as Uint32Array;
       const start = (line % PAGE_LINES) * FIELDS;
       const field = (name: keyof typeof FIELD): number => page[start + FIELD[name]] as number;
       const table = this.#tables[field('table')] as Table;
-      if (field('key') === key && table.path.includes(`/${stageOwnerOf(epoch)}`)) {
+      if (
+        field('high') === high &&
+        field('low') === low &&
+        table.path.includes(`/${stageOwnerOf(epoch)}`)
+      ) {
         const read = (): Result | null => this.#read(table, field('offset'), field('bytes'));
         lines.push({ path: table.path, token: field('token'), read });
       }
-      line = field('previous');
+      line = field('previous') - 1;
     }
     return lines;
   }
@@ -113,9 +118,16 @@ export class TableIndex {
     const token = Number.parseInt(textAfter(TOKEN_KEY, TOKEN_DIGITS_MAX), 10);
     const bucket = bucketOf(item);
     if (Number.isNaN(bucket + token)) return;
-    if (this.#lines % PAGE_LINES === 0) this.#pages.push(new Float64Array(PAGE_LINES * FIELDS));
-    const previous = (this.#buckets[bucket] ?? 0) - 1;
-    const kept = [shortKeyOf(item), token, table.number, table.indexedBytes, line.length, previous];
+    if (this.#lines % PAGE_LINES === 0) this.#pages.push(new Uint32Array(PAGE_LINES * FIELDS));
+    const previous = this.#buckets[bucket] ?? 0;
+    const kept = [
+      ...shortKeyOf(item),
+      token,
+      table.number,
+      table.indexedBytes,
+      line.length,
+      previous,
+    ];
     this.#pages.at(-1)?.set(kept, (this.#lines % PAGE_LINES) * FIELDS);
     this.#buckets[bucket] = ++this.#lines;
   }
