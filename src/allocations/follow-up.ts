@@ -11,7 +11,10 @@ export const mayBeContinued = async (submission: StoredSubmission): Promise<bool
   const end = await submission.readEnd();
   // Root closes the submission when the work is done, and records the end a moment later.
   if (end === null) return true;
-  return end.code === '' && ((await latestView(submission))?.view ?? 0) <= end.view;
+  return (
+    (end.code === '' || end.code === 'E_EARLIER_FAILED') &&
+    ((await latestView(submission))?.view ?? 0) <= end.view
+  );
 };
 
 /** Resolves to the open submission, which another process may have created. */

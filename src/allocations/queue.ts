@@ -78,6 +78,12 @@ const lastEndText = async (submission: StoredSubmission): Promise<string> => {
   );
 };
 
+const isDeferred = async (submission: StoredSubmission): Promise<boolean> =>
+  (await submission.step()) !== null &&
+  (await submission.isOwedNodes()) &&
+  !(await submission.isPaused()) &&
+  (await submission.lastRefusal()) === null;
+
 export const allocationsOf = async (
   submission: StoredSubmission,
   ageMsMax?: number,
@@ -86,6 +92,12 @@ export const allocationsOf = async (
   try {
     const jobs = await queueOf(submission, ageMsMax);
     const summary = summaryOf(name, jobs);
+    if (jobs.length === 0 && (await isDeferred(submission)))
+      return {
+        ...summary,
+        isDeferred: true,
+        lastEnd: 'the earlier step has not asked for them; `flockstep resume` does',
+      };
     if (jobs.length === 0) return { ...summary, lastEnd: await lastEndText(submission) };
     const refused = await submission.lastEndOfStart('E_NOT_QUALIFIED');
     return refused === null ? summary : { ...summary, refusal: printable(refused.text) };

@@ -24,6 +24,7 @@ import {
   type Tickets,
 } from './rules/queue-plan.ts';
 import type { TicketLog } from './tickets.ts';
+import type { Awaited } from './earlier-steps.ts';
 
 export type Nodes = Pick<Wanted, 'nodes' | 'options'>;
 
@@ -43,6 +44,8 @@ export interface Reconcilable {
   /** Null for a submission of version 1, whose batch jobs have no tickets. */
   wanted(): Promise<Nodes | null>;
   isPaused(): Promise<boolean>;
+  /** Default: it waits for no earlier step. */
+  awaited?(): Promise<Awaited>;
   /** Keeps the cause for readers who find no batch job. */
   noteRefusal?(ticket: number, text: string): Promise<void>;
 }
@@ -94,6 +97,8 @@ class Reconciler implements Progress {
   /** Null unless the last answer was empty. */
   private emptySinceMs: number | null = null;
   private count = 0;
+  /** Asked once for each look at the queue. */
+  private awaited: Awaited | undefined;
   /** The error of the last submission that may have arrived. */
   private unanswered: FlockstepError | null = null;
   private lost = 0;
@@ -137,6 +142,7 @@ class Reconciler implements Progress {
     let { onWait } = this.options;
     for (;;) {
       this.queue = await submission.system.queue(submission.record);
+      this.awaited = undefined;
       const nowMs = submission.clock.now();
       this.emptySinceMs = this.queue.length === 0 ? (this.emptySinceMs ?? nowMs) : null;
       if (submission.isClosed) return this.cancelAll();
@@ -155,7 +161,8 @@ class Reconciler implements Progress {
     if (wanted === null) return null;
     const tickets = await submission.tickets.read();
     this.count = validOf(tickets).length;
-    const isPaused = await submission.isPaused();
+    if (this.awaited === undefined && submission.awaited) this.awaited = await submission.awaited();
+    const isPaused = this.awaited === null || (await submission.isPaused());
     const { nodes, options } = wanted;
     return { tickets, wanted, nodes, options: optionsDigest(options), isPaused };
   }
@@ -245,7 +252,7 @@ class Reconciler implements Progress {
       const id = await system.submit({ ...record, options }, script, {
         ticket: `${record.number}-${number}`,
         isReplacement: hasBegun && !isTyped,
-        after: [...after, ...leaving.map((job) => job.id)],
+        after: [...after, ...(this.awaited ?? []), ...leaving.map((job) => job.id)],
         environment: isTyped ? undefined : environment,
       });
       this.submitted.add(id);

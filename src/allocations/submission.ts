@@ -5,6 +5,8 @@
  *   script.sh        the batch script
  *   inputs/          the lists and tables that were checked (stored-inputs.ts), and their items
  *   environment      the variables of the shell that has submitted it (environment.ts)
+ *   step/            the jobs that it reads, if it is a step of a pipeline
+ *   unlisted/        it had nothing to run, but names other items than the last run
  *   wants/           the nodes that later `submit` lines have asked for
  *   batch-jobs/      a ticket for each batch job (tickets.ts)
  *   starts/          marks of each start (rules/replacement.ts), and a record of how it ended
@@ -43,6 +45,8 @@ import { TicketLog } from './tickets.ts';
 import { listedPosition, readLogEnd } from '../steering/log.ts';
 import { markName, type Mark, type Start } from './rules/replacement.ts';
 import { systemNamed } from './systems/known.ts';
+import { awaitedBy, type Awaited } from './earlier-steps.ts';
+import { readStepIn, type StepRecord } from '../job/step-record.ts';
 
 const systemOf = ({ system: name }: Submission): BatchSystem => {
   const system = systemNamed(name);
@@ -54,6 +58,8 @@ export const SUBMISSION_FILES = {
   record: 'submission.json',
   script: 'script.sh',
   environment: 'environment',
+  step: 'step',
+  unlisted: 'unlisted',
   wants: 'wants',
   tickets: 'batch-jobs',
   starts: 'starts',
@@ -171,7 +177,7 @@ export class StoredSubmission implements Reconcilable {
 
   path(file: keyof typeof SUBMISSION_FILES): string {
     const { number, continues = number } = this.record;
-    const isShared = file === 'script' || file === 'environment';
+    const isShared = file === 'script' || file === 'environment' || file === 'step';
     return `${layout.submission(isShared ? continues : number)}/${SUBMISSION_FILES[file]}`;
   }
 
@@ -234,6 +240,28 @@ export class StoredSubmission implements Reconcilable {
   async isPaused(): Promise<boolean> {
     const view = await latestView(this);
     return (await readLogEnd(this, view?.epoch ?? this.firstEpoch)).state.paused;
+  }
+
+  step(): Promise<StepRecord | null> {
+    return readStepIn(this.directory, this.path('step'));
+  }
+
+  awaited(): Promise<Awaited> {
+    return awaitedBy(this, (directory) => StoredSubmission.open(directory));
+  }
+
+  /** Whether it has nodes still to ask for, which a pause or an earlier step has held back. */
+  async isOwedNodes(): Promise<boolean> {
+    const { last, open } = await this.tickets.read();
+    return last === 0 || open.some(({ isVoid, returns }) => isVoid && returns === 'due');
+  }
+
+  get isUnlisted(): boolean {
+    return this.directory.listFresh(this.path('unlisted')) !== null;
+  }
+
+  markUnlisted(): Promise<void> {
+    return this.writeMark(this.path('unlisted'));
   }
 
   async readEnd(): Promise<AllocationEnd | null> {

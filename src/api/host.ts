@@ -73,6 +73,8 @@ import { realVersions } from '../inputs/versions.ts';
 import { presentPrograms } from '../work/attempt-versions.ts';
 import { HostedWorkerPool, type PoolOptions } from '../workers/pool.ts';
 import { requireUtf8, requireUtf8Path, requireUtf8RealPath } from '../fs/process/raw-bytes.ts';
+import { stepSource } from '../steps/source.ts';
+import { continuedStep, openStep, type Step, type StepOptions } from '../steps/step.ts';
 
 export interface HostOptions {
   /** The coordination directory on this host; left out: .flockstep in the output directory. */
@@ -140,6 +142,26 @@ export interface HostOptions {
     };
   };
 }
+
+/** Only the command line makes steps. */
+export interface StepHostOptions extends HostOptions {
+  readonly step?: StepOptions | undefined;
+}
+
+const directoriesOf = ({ output, dir }: HostOptions): { directory: string; output: string } => ({
+  directory: resolve(dir ?? join(output, COORDINATION_DIRECTORY)),
+  output: resolve(output),
+});
+
+/** Null unless the run reads other jobs. A run without input options does so if the last one did. */
+export const stepOf = async (
+  host: StepHostOptions,
+  options: MasterOptions,
+): Promise<Step | null> => {
+  const own = directoriesOf(host);
+  if (host.step !== undefined) return openStep(host.step, own);
+  return options.continuesSelection === true ? continuedStep(own.directory) : null;
+};
 
 /** For `checkCommand`. With a setup, each pool looks for the program afterwards. */
 export const searchPathOf = ({ equipment }: HostOptions): null | undefined =>
@@ -265,7 +287,8 @@ export const corpusOptions = async (
   if ((host.maxOutFiles ?? 0) > OUTPUT_FILES_MAX)
     throw new FlockstepError('E_USAGE', `maxOutFiles must be at most ${OUTPUT_FILES_MAX}`);
   checkPaths(host);
-  const output = resolve(host.output);
+  const { directory, output } = directoriesOf(host);
+  const step = await stepOf(host, options);
   const remark = (text: string): void => log.info({ isForPeople: true }, text);
   if (host.watch === true && usesDirectory(options))
     log.warn(
@@ -288,7 +311,8 @@ export const corpusOptions = async (
   // Only a master that may become the root checks the values, because only the root reads them.
   if ((options.rank ?? 0) === 0) await values?.check();
   return {
-    directory: resolve(host.dir ?? join(output, COORDINATION_DIRECTORY)),
+    directory,
+    ...(step && { step: stepSource(step, directory, options, log) }),
     output,
     input: inputSources(host.input, host.nullSeparated, host.copies),
     patterns: { include: host.include ?? [], exclude: host.exclude ?? [] },

@@ -59,6 +59,8 @@ export interface RunPreview extends Preview {
     readonly done: readonly string[];
     readonly failed: readonly string[];
     readonly changes: readonly Change[];
+    /** The run would select exactly the items that the last one has selected. */
+    readonly isSameSelection: boolean;
     /** The latest view and request that were read. */
     readonly view: number;
     readonly request: number;
@@ -79,10 +81,13 @@ const storedJob = async (root: string, log: Log): Promise<StoredJob | null> => {
   return { ports: { ...ports, log }, job: await readJob(ports, view.epoch), view: view.view };
 };
 
+/** `oldest` is the lowest selection in which one of the inputs was named last; -1 if one is new. */
 const selectInputs = async (
   corpus: InputPort,
   selector: Selector,
-): Promise<Pick<Preview, 'refused'> & { readonly found: readonly NewItem[] }> => {
+): Promise<
+  Pick<Preview, 'refused'> & { readonly found: readonly NewItem[]; readonly oldest: number }
+> => {
   const found: NewItem[] = [];
   const refused: { name: string; text: string }[] = [];
   const known = knownTo(selector, selector.count);
@@ -90,9 +95,13 @@ const selectInputs = async (
     if (entry.kind === 'input') found.push(newItemOf(entry.input));
     if (entry.kind === 'refused') refused.push(entry);
   }
+  const oldest = found.reduce(
+    (least, item) => Math.min(least, selector.stateOf(selector.keyOf(item))?.selection ?? -1),
+    Infinity,
+  );
   await selector.add(found);
   await new CorrectedInputs(selector).withdrawFailed(found);
-  return { found, refused };
+  return { found, refused, oldest };
 };
 
 const firstCommandValues = async (
@@ -124,6 +133,19 @@ const warnOfOtherJob = (job: Job, options: MasterOptions, log: Log): void => {
       log.warn({}, `a run would be refused: this job has --${name} ${job[name]}`);
 };
 
+const selectedIn = (states: readonly ShardState[]): number => {
+  const { items, earlier = 0 } = countsOf(states);
+  return items - earlier;
+};
+
+const reportOpen = (states: readonly ShardState[], onOpen: OnOpen): void => {
+  for (const { pending, leased, items } of states)
+    for (const item of [...pending, ...leased]) {
+      const { name = null, origin, parameters } = items.get(item) ?? {};
+      onOpen(parameters ?? [], { item, name, origin, parameters });
+    }
+};
+
 interface PreviewedRun {
   readonly inputs: PreviewOptions;
   readonly options: MasterOptions;
@@ -142,7 +164,8 @@ const previewInJob = async (
   const catalog = catalogInMemory(await readSources(ports, epoch));
   const corpus = previewCorpus({ ...inputs, epoch, catalog });
   const next = Math.max(view, ...states.map((state) => state.view)) + 1;
-  const last = corpus.namesInputs() ? null : await lastSelection(ports.directory, epoch);
+  const before = { ...(await lastSelection(ports.directory, epoch)), items: selectedIn(states) };
+  const last = corpus.namesInputs() ? null : before;
   if (last !== null) checkContinued(last);
   const selection = last?.selection ?? next;
   const { command, rerun = null, retryFailed = false, feedback } = options;
@@ -172,25 +195,21 @@ const previewInJob = async (
     await selector.add(items);
   if (options.explore !== undefined)
     for await (const entry of entriesOf(ports, epoch)) await selector.adopt(itemsOf(entry.inputs));
-  const { found, refused } = await selectInputs(corpus, selector);
+  const { found, refused, oldest } = await selectInputs(corpus, selector);
   if (last !== null && retryFailed) await selector.retryFailed();
   const namesIn = (...phases: readonly string[]): string[] =>
     found
       .filter((item) => phases.includes(selector.stateOf(selector.keyOf(item))?.phase ?? ''))
       .map(({ name, item }) => name ?? item);
-  if (onOpen !== undefined)
-    for (const { pending, leased, items } of states)
-      for (const item of [...pending, ...leased]) {
-        const { name = null, origin, parameters } = items.get(item) ?? {};
-        onOpen(parameters ?? [], { item, name, origin, parameters });
-      }
-  const counts = countsOf(states);
+  if (onOpen !== undefined) reportOpen(states, onOpen);
+  const items = selectedIn(states);
   return {
-    items: counts.items - (counts.earlier ?? 0),
+    items,
     first: await firstCommandValues(states, { corpus, output: inputs.output }, count),
     refused,
     job: {
-      counts,
+      counts: countsOf(states),
+      isSameSelection: !before.isIncomplete && oldest >= before.selection && items === before.items,
       done: namesIn('done', 'committing'),
       failed: namesIn('failed'),
       changes: changesIn(states, round, verdicts),

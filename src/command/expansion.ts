@@ -40,6 +40,8 @@ export interface CommandValues {
    */
   readonly adopted?: boolean;
   readonly stored?: boolean;
+  /** Present for the item of a step. `path` is then a directory of copies, whatever its parameters. */
+  readonly from?: readonly unknown[] | undefined;
   /** A fresh directory on this host's local disk, if the command asks for one. */
   readonly scratch?: string | null;
   readonly parameters?: Parameters;
@@ -66,8 +68,8 @@ const PARTS: Readonly<Record<string, (text: string) => string>> = {
 };
 
 /** The replacement of `{}`. */
-const textsOf = ({ path, parameters }: CommandValues): readonly string[] => {
-  const values = valuesOf(parameters);
+const textsOf = ({ path, parameters, from }: CommandValues): readonly string[] => {
+  const values = from === undefined ? valuesOf(parameters) : [];
   return values.length === 0 ? [path] : values.map(({ value }) => value);
 };
 
@@ -90,7 +92,7 @@ const replacementOf = (word: string, values: CommandValues): readonly string[] |
     return text === undefined ? undefined : [cut(text)];
   }
   const { adopted = false, stored = false, name = null } = values;
-  const isCopy = (adopted || stored) && name !== null;
+  const isCopy = (adopted || stored || values.from !== undefined) && name !== null;
   return (isCopy ? [name] : textsOf(values)).map(cut);
 };
 
@@ -163,8 +165,10 @@ const safeForm = (placeholder: string): string =>
 /** The program and its arguments for one item, or the reason why the item must not run. */
 export type Expansion = { readonly argv: string[] } | { readonly refusal: string };
 
-const isValue = ({ word }: Slot, { parameters }: CommandValues): boolean =>
-  !DIRECTORIES.includes(word) && valuesOf(parameters).length > 0;
+const isValue = ({ word }: Slot, { parameters, from }: CommandValues): boolean =>
+  !DIRECTORIES.includes(word) &&
+  (from === undefined || (word !== '' && !Object.hasOwn(PARTS, word))) &&
+  valuesOf(parameters).length > 0;
 
 /** Parses a command, and returns the function that expands it for an item. */
 export const commandExpander = (source: CommandSource): ((values: CommandValues) => Expansion) => {
@@ -203,13 +207,15 @@ const refusalOf = ({ text }: Slot, { where, remedy = safeForm }: Limit): string 
 export const shellSyntaxWarner = (
   source: CommandSource,
   warn: (text: string) => void,
+  from?: CommandValues['from'],
 ): ((parameters: Parameters) => void) => {
   // If a placeholder is the whole script, its values are meant as code.
   const partial = parseCommand(source).filter((parts) => parts.length > 1);
   let slots = slotsIn(partial).filter(({ place }) => place !== null);
   return (parameters) => {
     for (const { text, word, place } of slots) {
-      const value = replacementOf(word, { path: '', id: '', out: '', parameters })?.join(' ') ?? '';
+      const value =
+        replacementOf(word, { path: '', id: '', out: '', parameters, from })?.join(' ') ?? '';
       if (place === null || !holdsSyntax(value, place)) continue;
       const shown = shortened(escapeRawBytes(value), VALUE_BYTES_SHOWN, 'beginning');
       warn(

@@ -17,9 +17,11 @@ import type {
   OpenedItem,
   ScanEntry,
   ScanShare,
+  LaidOut,
+  StepSource,
 } from '../ports/inputs.ts';
 import { catalogInMemory, type SourceCatalog } from '../ports/sources.ts';
-import { outputLayout } from '../records/output-layout.ts';
+import { outputLayout, StageLayout } from '../records/output-layout.ts';
 import type { InputSource } from './files/source.ts';
 import { InputStore, openStored } from './files/store.ts';
 import { Inputs, type InputsOptions } from './files/file-inputs.ts';
@@ -27,6 +29,7 @@ import { KeptContents, type Kept } from './kept.ts';
 import { RealOutputFiles } from '../fs/output-files.ts';
 import { whyNoRoom } from '../fs/mount/free-space.ts';
 import type { Values } from './values/value-inputs.ts';
+import type { Lease } from '../records/items/item.ts';
 
 /** By default all files are inputs, and the catalog is in memory only. */
 export interface CorpusOptions extends Partial<Omit<InputsOptions, 'bytesMax' | 'sources'>> {
@@ -38,6 +41,10 @@ export interface CorpusOptions extends Partial<Omit<InputsOptions, 'bytesMax' | 
   readonly input: InputSource | readonly InputSource[];
   /** If set, the items are these values instead of files. */
   readonly values?: Values | null;
+  /** If set, the items are the results of other jobs. */
+  readonly step?: StepSource | undefined;
+  /** A step neither waits nor writes. */
+  readonly isPreview?: boolean;
   /** An earlier incarnation of this master has had the pipes among the inputs. */
   readonly skipsPipes?: boolean;
   /** Default: no limit for an input that stays in place, and ITEM_BYTES_MAX_DEFAULT for a copy. */
@@ -64,6 +71,8 @@ export class RealCorpus extends ResultStore implements CorpusPort {
   private readonly kept: KeptContents;
   private readonly optionsDigest: string | undefined;
   private readonly skipsPipes: boolean;
+  private readonly stepOptions: Pick<CorpusOptions, 'step' | 'epoch' | 'isPreview'>;
+  private job: EnteredJob | null = null;
 
   constructor(options: CorpusOptions) {
     super(new RealOutputFiles(options.output), {
@@ -78,6 +87,7 @@ export class RealCorpus extends ResultStore implements CorpusPort {
     const { epoch, directory, output, input } = options;
     const bytesMax = options.itemBytesMax ?? ITEM_BYTES_MAX_DEFAULT;
     this.output = output;
+    this.stepOptions = options;
     this.optionsDigest = options.inputOptions;
     this.skipsPipes = options.skipsPipes === true && options.watch !== true;
     this.values = options.values ?? null;
@@ -100,7 +110,11 @@ export class RealCorpus extends ResultStore implements CorpusPort {
   }
 
   namesInputs(): boolean {
-    return this.values !== null || !this.inputs.isEmpty;
+    return this.values !== null || !this.inputs.isEmpty || this.isStep();
+  }
+
+  isStep(): boolean {
+    return this.stepOptions.step !== undefined;
   }
 
   inputOptions(): string | undefined {
@@ -109,9 +123,12 @@ export class RealCorpus extends ResultStore implements CorpusPort {
 
   enterJob(job: EnteredJob): void {
     this.inputs.roots.job = job;
+    this.job = job;
   }
 
   scan(given: ScanShare): AsyncIterable<ScanEntry> {
+    const { step, epoch, isPreview = false } = this.stepOptions;
+    if (step !== undefined) return step.scan(given, this.job, isPreview ? null : epoch);
     // A rank beyond the size has an empty share.
     const isEmpty = this.skipsPipes && this.sources() === null;
     const share = isEmpty ? { ...given, rank: given.size } : given;
@@ -119,6 +136,7 @@ export class RealCorpus extends ResultStore implements CorpusPort {
   }
 
   sources(): string | null {
+    if (this.isStep()) return this.optionsDigest ?? null;
     return (this.values ?? this.inputs).sources();
   }
 
@@ -126,6 +144,20 @@ export class RealCorpus extends ResultStore implements CorpusPort {
     return item.adopted
       ? openStored(`${this.output}/${outputLayout.file(item.id)}`, item.id)
       : this.inputs.open(item);
+  }
+
+  async layOut(
+    { item, token, from = [] }: Pick<Lease, 'item' | 'token' | 'from'>,
+    isOver: () => boolean,
+  ): Promise<LaidOut> {
+    const { step, epoch } = this.stepOptions;
+    if (step === undefined) return { refusal: 'not run: this master was started without --from' };
+    return step.layOut(
+      epoch,
+      `${this.output}/${new StageLayout(epoch).input(item, token)}`,
+      from,
+      isOver,
+    );
   }
 
   hasChanged(opened: OpenedContent): boolean {

@@ -66,7 +66,7 @@ class NoStore extends InputStore {
 
 /** Finds and opens inputs as a run does, but copies none. */
 export const previewCorpus = (options: CorpusOptions): RealCorpus =>
-  new RealCorpus({ ...options, store: new NoStore(options) });
+  new RealCorpus({ ...options, isPreview: true, store: new NoStore(options) });
 
 /** The placeholder values for an item's command, or null if its input cannot be opened. */
 export const commandValuesOf = async (
@@ -76,7 +76,8 @@ export const commandValuesOf = async (
 ): Promise<CommandValues | null> => {
   // An adopted file may not exist yet: if its master was killed, the next run publishes it.
   const left = input.adopted === true ? `${output}/${outputLayout.file(input.id)}` : null;
-  const path = textOfValues(input.parameters) ?? left;
+  const staged = input.from && `${output}/${new StageLayout('').input(input.id, 1)}`;
+  const path = staged ?? textOfValues(input.parameters) ?? left;
   const opened =
     path === null ? await corpus.open({ adopted: false, stored: false, ...input }) : { path };
   if (!('path' in opened)) return null;
@@ -117,7 +118,7 @@ export const preview = async (
     previewCorpus({ ...options, epoch: '', input: inputs(), itemBytesMax: bytesMax });
   const refused: Refused[] = [];
   let items = 0;
-  const hasFiles = (options.values ?? null) === null;
+  const hasFiles = (options.values ?? options.step ?? null) === null;
   if (hasFiles)
     // With a size limit of 0, no content is read. Files refused only as too large count as items.
     for await (const entry of corpusOf(0).scan(ALL))

@@ -236,7 +236,8 @@ export class JobWork {
     const { start, hasValidProof } = this.context;
     const { options } = start;
     const explorer = this.explorerOf(ledger, corpus);
-    if (explorer === null) return options.feedback ? FEEDBACK : plainWorkload(usesOut(options));
+    const hasStages = usesOut(options) || corpus.isStep?.() === true;
+    if (explorer === null) return options.feedback ? FEEDBACK : plainWorkload(hasStages);
     this.explorer = explorer;
     this.hybrid = hybridOf({ ...this.context, explorer, corpus, work: () => this.work });
     return new Exploration({ options, ledger, hasValidProof, explorer, hybrid: this.hybrid });

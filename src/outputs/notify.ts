@@ -53,6 +53,8 @@ const EVENTS: Readonly<Record<string, Event>> = {
   E_SLOW: 'lock',
   E_INTERRUPTED: 'stopped',
   E_FINDING: 'finding',
+  E_EARLIER_FAILED: 'done',
+  E_EARLIER_UNFINISHED: 'stopped',
 };
 
 /** `whyTime` is the text by which a run's error names its time limit. */

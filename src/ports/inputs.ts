@@ -2,9 +2,11 @@
  * Finds the inputs of a job and opens their contents. The returned paths are valid only on this host
  * and never enter a record.
  */
-import type { SizeAndTime } from '../records/items/item-input.ts';
+import type { SizeAndTime, ItemInput } from '../records/items/item-input.ts';
 import type { NamedFile, Parameters } from '../records/items/item.ts';
 import type { Program } from '../records/record-kinds.ts';
+
+type EarlierResults = NonNullable<ItemInput['from']>;
 
 export interface FoundInput {
   /**
@@ -39,6 +41,8 @@ export interface FoundInput {
   readonly parameters?: Parameters;
   /** The position in this run's list, if it differs from "#". Items start in this order. */
   readonly position?: number;
+  /** The results of other jobs that the item reads. */
+  readonly from?: EarlierResults;
 }
 
 export type ScanEntry =
@@ -126,6 +130,8 @@ export interface EnteredJob {
   /** False if files with equal content are one item. Default: true. */
   readonly isNamed?: boolean;
   readonly files?: KnownFiles;
+  /** The number of items in the selection, with those that other masters have added. */
+  readonly countSelected?: () => Promise<number>;
 }
 
 export type OpenedContent =
@@ -134,6 +140,22 @@ export type OpenedContent =
   | { readonly unseen: string }
   /** The input's file has a different content now. */
   | { readonly changed: FoundInput };
+
+/** `prefix` are words that must precede the command. */
+export type LaidOut =
+  { readonly path: string; readonly prefix: readonly string[] } | { readonly refusal: string };
+
+/** The results of other jobs as inputs (src/steps). */
+export interface StepSource {
+  /** With the epoch null, it neither waits nor writes. */
+  scan(share: ScanShare, job: EnteredJob | null, epoch: string | null): AsyncIterable<ScanEntry>;
+  layOut(
+    epoch: string,
+    path: string,
+    from: EarlierResults,
+    isOver: () => boolean,
+  ): Promise<LaidOut>;
+}
 
 export interface InputPort {
   /**
@@ -164,6 +186,13 @@ export interface InputPort {
    * means that a content stored by a master is not visible here yet.
    */
   open(item: OpenedItem): Promise<OpenedContent>;
+  /** Takes the place of `open` for an item with `from`: makes its directory in the attempt's stage. */
+  layOut?(
+    attempt: { readonly item: string; readonly token: number; readonly from?: EarlierResults },
+    isOver: () => boolean,
+  ): Promise<LaidOut>;
+  /** True if the items have `from`, so that each attempt needs a stage. */
+  isStep?(): boolean;
   /**
    * Whether the file has been written or replaced since `open` returned this. False for one that is
    * gone, and without a look for one that was opened only a moment ago.

@@ -225,6 +225,8 @@ const CORPUS_METHODS: Retryable<CorpusPort> = {
   scan: false,
   sources: true,
   open: true,
+  layOut: true,
+  isStep: true,
   hasChanged: true,
   keep: true,
   lacksRoom: true,

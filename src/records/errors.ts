@@ -155,6 +155,22 @@ export const ERRORS = {
     cause: 'The job reached --max-failures and stopped.',
     remedy: 'Fix the cause, then run the same command again with --retry-failed.',
   },
+  E_EARLIER_FAILED: {
+    exitCode: 1,
+    cause: 'Items have failed in an earlier step (--from), so this step lacks them.',
+    remedy: 'Complete that step, for example with --retry-failed, then run the later steps again.',
+  },
+  E_EARLIER_UNFINISHED: {
+    exitCode: 75,
+    cause: 'An earlier step (--from) has work left, or has changed since it was read.',
+    remedy: 'Run the steps again, in their order: each resumes.',
+  },
+  E_EARLIER_GONE: {
+    exitCode: 69,
+    cause:
+      'The job of --from does not exist, or was removed, renamed or replaced while it was read.',
+    remedy: 'Run or submit the earlier step first, and give its output directory to --from.',
+  },
   E_FINDING: {
     exitCode: 77,
     cause: 'An input crashes or hangs the target, and --stop-on-finding stopped the job.',

@@ -30,6 +30,8 @@ export const layout = {
   submission: (number: number): SharedPath => `submissions/${number}`,
   /** An empty directory that keeps the number of a removed submission from being used again. */
   retiredSubmission: (number: number): SharedPath => `submissions/${number}.retired`,
+  /** See allocations/later-steps.ts. */
+  laterSteps: 'submissions/later',
   /** Unpublished temporary files of create-once. */
   temporary: 'tmp',
   epochs: 'epochs',
@@ -60,6 +62,9 @@ export const layout = {
   /** Format 4: an empty directory that exists while the job is paused. */
   paused: (epoch: string): SharedPath => `epochs/${epoch}/paused`,
   listing: (epoch: string): SharedPath => `epochs/${epoch}/derived/listing`,
+  /** See job/step-record.ts. */
+  steps: (epoch: string): SharedPath => `epochs/${epoch}/steps`,
+  step: (epoch: string, selection: number): SharedPath => `epochs/${epoch}/steps/${selection}`,
   sources: (epoch: string): SharedPath => `epochs/${epoch}/sources`,
   sourcesRecord: (epoch: string, number: number): SharedPath =>
     `epochs/${epoch}/sources/${number}.json`,

@@ -46,6 +46,11 @@ export class StageLayout {
     return `${this.attempt(item, token)}/out`;
   }
 
+  /** The directory `{}` of a step. */
+  input(item: string, token: number): string {
+    return `${this.attempt(item, token)}/in`;
+  }
+
   /** An empty file that only the master makes, so a stage that someone has made again lacks it. */
   mark(item: string, token: number): string {
     return `${this.attempt(item, token)}/made`;

@@ -16,6 +16,7 @@ const reasonsText = ({ reasons, startsAt }: Allocations): string => {
 export const allocationsText = (allocations: Allocations): string => {
   const { system, running, waiting, trouble, lastEnd } = allocations;
   if (trouble !== undefined) return `unknown (${system} gives no answer: ${trouble})`;
+  if (allocations.isDeferred === true) return 'none until an earlier step asks for them';
   if (running + waiting === 0) return `none is left${lastEnd === undefined ? '' : `: ${lastEnd}`}`;
   const queued =
     waiting === 0 ? '' : `, ${waiting} queued (${system}: ${reasonsText(allocations)})`;

@@ -64,6 +64,8 @@ const verdictOf = ({ earlier = 0, ...whole }: Report): Verdict => {
   const { error, exitCode, failed, items, published } = report;
   if (error !== null) {
     const state = report.view === null ? '' : `: ${stateOf(report)}`;
+    if (error.code === 'E_EARLIER_FAILED' || error.code === 'E_EARLIER_UNFINISHED')
+      return ['yellow', 'incomplete', state.replace(/, 0 left$/, '')];
     const isStopped = ['E_INTERRUPTED', 'E_FINDING'].includes(error.code) || exitCode === 75;
     return isStopped ? ['yellow', 'stopped', state] : ['red', 'failed', state];
   }

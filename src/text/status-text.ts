@@ -18,6 +18,7 @@ import { allocationsText, earlyRefusals } from './allocations.ts';
 import { outsideLines, withinSelection } from './selection-text.ts';
 import { plural, printable } from '../words/words.ts';
 import { withKind } from '../records/lock-kinds.ts';
+import { stepLines } from './steps.ts';
 
 const STATES: Readonly<Record<Status['state'], string>> = {
   running: 'running',
@@ -169,7 +170,14 @@ export const statusText = (status: Status, columns: number): string => {
     status.allocations === undefined ? [] : [`  nodes  ${allocationsText(status.allocations)}`];
   const absent = absentLines(status).map((line) => `  ${line}`);
   if (status.epoch === null)
-    return [headline(status), ...waitingLines(status), ...queue, ...absent, ''].join('\n');
+    return [
+      headline(status),
+      ...waitingLines(status),
+      ...stepLines(status),
+      ...queue,
+      ...absent,
+      '',
+    ].join('\n');
   // Only root's overview says what each host is doing.
   const hasOverview = state === 'running' && masters.some(({ workers }) => workers !== undefined);
   const silent = masters.filter(({ alive, lifecycle }) => !alive && lifecycle !== 'left');
@@ -181,6 +189,7 @@ export const statusText = (status: Status, columns: number): string => {
     ...(status.campaign ? campaignLines(status.campaign, status.fuzzers) : []).map(
       (line) => `  ${line}`,
     ),
+    ...stepLines(status),
     ...queue,
     `  lock   ${lockText(proof)}`,
     ...(abort === null ? [] : [`  ended  by master ${abort.rank}, ${abort.code}: ${abort.text}`]),

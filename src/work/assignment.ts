@@ -8,10 +8,11 @@ import type { Admission } from './admission.ts';
 import { enforcesMemory, limitsOf } from './attempt-limits.ts';
 import type { WorkContext } from './context.ts';
 
-/** `path` is the input, and `out` the attempt's stage if it has one. */
+/** `out` is the attempt's stage if it has one. */
 export type AssignmentBuilder = (
   lease: Lease,
-  places: { readonly path: string; readonly out: string | null },
+  input: { readonly path: string; readonly prefix?: readonly string[] },
+  out: string | null,
 ) => Assignment | { readonly refusal: string };
 
 export const assignmentBuilder = (
@@ -20,7 +21,7 @@ export const assignmentBuilder = (
 ): AssignmentBuilder => {
   const expand = commandExpander(options);
   const bytesMax = options.outputBytesMax;
-  return (lease, { path, out }) => {
+  return (lease, { path, prefix }, out) => {
     const scratch = pool.scratch?.() ?? null;
     const input = workload.inputOf?.(lease, path) ?? path;
     const values = {
@@ -42,7 +43,7 @@ export const assignmentBuilder = (
       item: lease.item,
       token: lease.token,
       name: lease.name,
-      argv: expansion.argv,
+      argv: prefix?.concat(expansion.argv) ?? expansion.argv,
       environment,
       ...(admission && { cpus: admission.needsOf(lease).cpus }),
       timeoutMs,

@@ -39,6 +39,7 @@ import {
   type ImportState,
   type Share,
 } from './rules/import.ts';
+import { countsOf } from '../ledger/rules/summary.ts';
 
 export interface ImportContext {
   readonly corpus: CorpusPort;
@@ -422,6 +423,11 @@ export const knownTo = (inputs: Selector, count: number): NonNullable<ScanShare[
 export const enteredJob = (inputs: Selector, refresh?: () => Promise<void>): EnteredJob => ({
   selection: inputs.selection,
   ...inputs.identity,
+  countSelected: async () => {
+    await refresh?.();
+    const { items, earlier = 0 } = countsOf(inputs.states);
+    return items - earlier;
+  },
   files: {
     versionsOf: (identity, now) => inputs.versionsOf(identity, now),
     ...(refresh === undefined ? {} : { refresh }),
@@ -444,4 +450,5 @@ export const newItemOf = ({ id, name, bytes, ...found }: FoundInput): NewItem =>
   ...(found.isFinished === undefined ? {} : { isFinished: found.isFinished }),
   ...(found.parameters === undefined ? {} : { parameters: found.parameters }),
   ...(found.position === undefined ? {} : { position: found.position }),
+  ...(found.from === undefined ? {} : { from: found.from }),
 });

@@ -69,7 +69,8 @@ export class PendingContents {
 
   /** An item that consists of values has no file, so its text takes the place of the path. */
   private async openNow(lease: Lease): Promise<OpenedContent> {
-    const text = textOfValues(lease.parameters);
+    // The item of a step gets its path with its stage.
+    const text = lease.from === undefined ? textOfValues(lease.parameters) : '';
     return text === null ? this.corpus.open(openedItemOf(lease)) : { path: text };
   }
 

@@ -502,6 +502,8 @@ export class Work {
       return this.awaitContent(lease);
     }
     const out = workload.stagesOut ? await corpus.stage(lease.item, lease.token) : null;
+    const isOver = (): boolean => this.draining || this.context.ledger.wasRevoked(lease);
+    const input = (lease.from && (await corpus.layOut?.(lease, isOver))) ?? opened;
     this.contents.prefetch(this.queue.leases.slice(0, pool.size));
     // The file calls above may have hung for longer than the lease lives.
     // Another item's file call may also hang between that check and this function's next step.
@@ -509,7 +511,7 @@ export class Work {
     while (this.context.isSilent?.() === true);
     if (!mayStart(this.gate) || this.context.ledger.wasRevoked(lease))
       return this.cancelStart(worker, lease, out !== null);
-    const assignment = this.assignmentOf(lease, { path: opened.path, out });
+    const assignment = 'refusal' in input ? input : this.assignmentOf(lease, input, out);
     if ('refusal' in assignment) {
       this.slots.giveBack(worker);
       this.backlog.noteFailure(0, true);

@@ -108,6 +108,7 @@ const PASSING: ReadonlySet<string> = new Set([
  */
 export const endingOf = ({ exitCode, error, rank }: Outcome, wasToLeave: boolean): Ending => {
   if (error === null || ['E_FAILURES', 'E_FINDING'].includes(error.code)) return 'job-ended';
+  if (error.code.startsWith('E_EARLIER_')) return 'job-ended';
   if (exitCode === 0) return 'idle';
   if (error.code === 'E_INTERRUPTED' && !wasToLeave) return 'job-ended';
   if (error.code === 'E_NO_SPACE') return 'unfit';

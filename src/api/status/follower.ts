@@ -15,12 +15,16 @@ import {
 import { statusOf } from '../../job/status-record.ts';
 import { isPausedInQueue } from '../steering/queued.ts';
 import { statusWithQueued } from './queued-status.ts';
+import { readEarlierSteps } from '../../steps/overview.ts';
+import { statusWithSteps, type EarlierSteps } from '../../text/steps.ts';
+import { mayBeStep } from '../../job/step-record.ts';
 
 /** While no master is alive, the follower looks for one, and for the submission, at this interval. */
 const IDLE_POLL_MS = 2_000;
 /** The pause between two questions to the batch system doubles within these bounds. */
 const ASK_MS_MIN = 2_000;
 const ASK_MS_MAX = 60_000;
+const STEPS_POLL_MS = 5_000;
 
 export class StatusFollower {
   readonly directory: RealDirectory;
@@ -32,6 +36,9 @@ export class StatusFollower {
   private isPaused = false;
   /** The items of a queued job, and the submission and request that they are for. */
   private queued: { readonly of: string; readonly counts: Status['items'] } | null = null;
+  private readonly isStep: boolean;
+  private steps: EarlierSteps | null = null;
+  private stepsAtMs = Number.NEGATIVE_INFINITY;
   private lookedAtMs = Number.NEGATIVE_INFINITY;
   private askAtMs = 0;
   private askPauseMs = ASK_MS_MIN;
@@ -40,14 +47,13 @@ export class StatusFollower {
 
   constructor(dir: string) {
     this.directory = openCoordinationForReading(dir);
+    this.isStep = mayBeStep(this.directory);
   }
 
   get status(): Status {
     const status = this.job === null ? statusBeforeJob(this.isPaused) : statusOf(this.job.state);
-    return statusWithAllocations(
-      statusWithQueued(status, this.queued?.counts ?? null),
-      this.allocations,
-    );
+    const counted = statusWithQueued(status, this.queued?.counts ?? null);
+    return statusWithSteps(statusWithAllocations(counted, this.allocations), this.steps);
   }
 
   get isSuspended(): boolean {
@@ -65,6 +71,10 @@ export class StatusFollower {
       await this.look();
       await this.count();
       await this.ask(now);
+    }
+    if (this.isStep && now - this.stepsAtMs >= STEPS_POLL_MS) {
+      this.steps = await readEarlierSteps(this.directory);
+      this.stepsAtMs = performance.now();
     }
   }
 

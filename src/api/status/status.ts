@@ -13,6 +13,8 @@ import type { Status } from '../../records/generated/status.ts';
 import { statusBeforeJob, statusWithAllocations } from '../../text/allocations.ts';
 import { isPausedInQueue } from '../steering/queued.ts';
 import { statusWithQueued } from './queued-status.ts';
+import { readEarlierSteps } from '../../steps/overview.ts';
+import { statusWithSteps } from '../../text/steps.ts';
 
 /** Null if a job was submitted and has not begun. Throws E_DIRECTORY if there is no job at all. */
 export const openUnlessQueued = async (directory: RealDirectory): Promise<JobReader | null> => {
@@ -29,5 +31,6 @@ export const readStatus = async ({ dir, output }: JobPlace): Promise<Status> => 
   const queued = record.state === 'running' ? null : await QueuedJob.open(directory);
   const counts = (await queued?.counts()) ?? null;
   const withFuzzers = await new FuzzerReader(output).addTo(statusWithQueued(record, counts));
-  return statusWithAllocations(withFuzzers, await readAllocations(directory));
+  const status = statusWithAllocations(withFuzzers, await readAllocations(directory));
+  return statusWithSteps(status, await readEarlierSteps(directory));
 };

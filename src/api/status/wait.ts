@@ -14,6 +14,10 @@ import { MemberWatch } from '../../steering/member-watch.ts';
 import { areAllStuck, statusBeforeJob, stuckText } from '../../text/allocations.ts';
 import { statusOf } from '../../job/status-record.ts';
 import { StatusFollower } from './follower.ts';
+import { readEarlierSteps } from '../../steps/overview.ts';
+import { statusWithSteps } from '../../text/steps.ts';
+import { errorOf, problemsBefore } from '../../steps/problems.ts';
+import { goesOn } from '../../steps/activity.ts';
 
 const POLL_MS = 500;
 /**
@@ -58,6 +62,9 @@ const hasWorkAfter = async (
   return lastOnItems > (record.request ?? Infinity);
 };
 
+const stuckStepOf = ({ from }: Status): string | undefined =>
+  from?.steps.find(({ state }) => state === 'stuck')?.name;
+
 /** Null while allocations may still do the work. */
 const verdictOfSubmission = async (
   submission: StoredSubmission,
@@ -84,12 +91,22 @@ const verdictOfSubmission = async (
   if (!isDone && !submission.isClosed && (await submission.isPaused())) return null;
   const allocations = await allocationsOf(submission, 0);
   if (areAllStuck(allocations)) return failure('E_BATCH', stuckText(allocations));
+  const stuck = stuckStepOf(status);
+  if (stuck !== undefined)
+    return failure('E_BATCH', `the batch jobs of the earlier step ${stuck} never start`);
   const { lastEnd } = allocations;
   // Root closes the submission, and records the end a moment later unless it dies.
   if (isDone && (lastEnd !== undefined || submission.isClosed))
     return { ...verdictOfJob(status), isFinal: false };
   if (lastEnd === undefined || submission.tickets.isSubmitting) return null;
   const last = await submission.lastEndOfStart();
+  if (allocations.isDeferred === true) {
+    if (status.from?.steps.some(({ state }) => goesOn({ kind: state })) === true) return null;
+    return {
+      ...failure('E_EARLIER_UNFINISHED', `this step has no nodes: ${lastEnd}`),
+      confirmMs: MISSING_MS,
+    };
+  }
   const code = last?.code ?? (view > submission.record.view ? 'E_INTERRUPTED' : 'E_BATCH');
   const verdict = failure(code, `no allocation is left: ${lastEnd}`);
   const isUnexplained = (await submission.tickets.read()).open.length > 0;
@@ -104,8 +121,10 @@ const judge = async (
   const job = await findJob(directory);
   const state = job === null ? null : await readState(job);
   if (state?.phase === 'running') return null;
-  const status =
+  const own =
     state !== null && job?.hasLedger() === true ? statusOf(state) : statusBeforeJob(false);
+  const from = await readEarlierSteps(directory);
+  const status = from === null ? own : { ...own, from };
   const verdict =
     submission === null ? verdictOfJob(status) : await verdictOfSubmission(submission, status);
   if (verdict === null) return null;
@@ -116,7 +135,14 @@ const judge = async (
   const hasSubmittedEnd = submission !== null && verdict.isFinal;
   const hasArrivals =
     !hasSubmittedEnd && (await arrivedMasters(directory, job?.view ?? null)).length > 0;
-  return hasArrivals ? null : { ...verdict, status };
+  if (hasArrivals) return null;
+  const error = verdict.error ?? (from && errorOf(await problemsBefore(directory)));
+  return {
+    ...verdict,
+    error,
+    exitCode: error?.exitCode ?? verdict.exitCode,
+    status: statusWithSteps(own, from),
+  };
 };
 
 /** False if the follower alone shows that the job goes on. */
@@ -148,7 +174,8 @@ export const awaitEnd = async (
     signal?.throwIfAborted();
     await follower.poll();
     const { status } = follower;
-    const isToJudge = mayHaveEnded(status);
+    const isToJudge =
+      mayHaveEnded(status) || (status.state === 'queued' && stuckStepOf(status) !== undefined);
     const verdict = isToJudge ? await judge(follower, areMastersOver) : null;
     const nowMs = performance.now();
     const { submission } = follower;

@@ -25,6 +25,7 @@ import {
 } from './request.ts';
 import type { HostOptions } from '../host.ts';
 import { columnsInScript, needsOfColumns } from '../options/column-needs.ts';
+import { presentStep } from '../../steps/step.ts';
 
 /** New items are numbered after the known ones, so the job's own list would repeat their numbers. */
 const checkPositions = (command: string, isListed: boolean): void => {
@@ -99,6 +100,8 @@ export const addItems = async (
   retryFailed: boolean,
 ): Promise<Answer> => {
   await checkRelease(steerable);
+  if (host !== null && (await presentStep(steerable.directory)) !== null)
+    refuseUsage('this job takes its items from an earlier step (--from): add them there');
   const target = await targetOf(steerable);
   const inputs = host === null ? null : await findInputs(target, host, steerable.say);
   const predicted = predictAdd(target.selector, inputs?.items ?? null, retryFailed);

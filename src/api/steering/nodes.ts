@@ -13,6 +13,7 @@ import { messageOf } from '../../records/errors.ts';
 import type { Parameters } from '../../records/items/item.ts';
 import { raisedNeeds, type ItemNeeds } from '../../records/items/needs.ts';
 import { plural, printable } from '../../words/words.ts';
+import { holdLaterSteps, startLaterSteps } from '../../allocations/later-steps.ts';
 
 export interface NodeChange {
   /** What was done, or what could not be done. */
@@ -38,6 +39,7 @@ const change = async (
   // Batch jobs are submitted from the directory of `submit`, so it must still be there.
   if (!(await submission.isPaused()))
     accessSync(submission.environment?.['PWD'] ?? '.', constants.X_OK);
+  const held = (await submission.isPaused()) ? await holdLaterSteps(submission.directory) : null;
   const { submitted, cancelled, trouble } = await reconcile(submission, options);
   await forgetQueue(submission);
   const failed = (await submission.isPaused())
@@ -47,6 +49,7 @@ const change = async (
     ...(cancelled === 0 ? [] : [`${plural(cancelled, 'waiting batch job')} cancelled`]),
     ...(submitted.length === 0 ? [] : [`${plural(submitted.length, 'batch job')} submitted`]),
     ...(trouble === null ? [] : [printable(failed)]),
+    ...(held ?? (await startLaterSteps(submission.directory))),
   ];
   const fields = { batchJobsSubmitted: submitted.length, batchJobsCancelled: cancelled };
   return { lines, isPartial: trouble !== null, fields };

@@ -8,6 +8,7 @@ import { storeStop } from '../../steering/store.ts';
 import { stopAllocations, stoppedText, type StoppedAllocations } from '../../allocations/stop.ts';
 import { StoredSubmission } from '../../allocations/submission.ts';
 import { confirm, NO_MASTER, answerOf, type Answer, type Steerable } from './request.ts';
+import { stopLaterSteps } from '../../allocations/later-steps.ts';
 
 const SILENT =
   'a master has been silent for the --member-ttl; if it only hangs, its commands may run until it goes on and stops';
@@ -69,6 +70,7 @@ export const stopJob = async (steerable: Steerable, now: boolean): Promise<Answe
   const submission = await StoredSubmission.open(directory);
   const named = submission?.isClosed === false ? submission.record.digest : undefined;
   const { record } = await storeStop(ports, job?.view.epoch ?? null, { now, submission: named });
+  const later = named === undefined ? [] : await stopLaterSteps(directory).catch(() => []);
   const waiting = await endBatchJobs(submission, false);
   const confirmation =
     (await stopEarlierMasters(steerable, now)) ?? (await confirm(steerable, record));
@@ -79,5 +81,6 @@ export const stopJob = async (steerable: Steerable, now: boolean): Promise<Answe
   return answerOf('stop', { record, confirmation, isPartial, unconfirmed, ...batchJobs }, [
     ...linesOf(confirmation, now),
     ...(allocations === null ? [] : [printable(stoppedText(allocations))]),
+    ...later,
   ]);
 };

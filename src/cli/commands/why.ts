@@ -10,7 +10,7 @@ import { invariant } from '../../records/assert.ts';
 import { FlockstepError, isFlockstepError, knownCode, messageOf } from '../../records/errors.ts';
 import { printable } from '../../words/words.ts';
 import { hangingRecord, whyRecord, whyText } from '../../text/why-record.ts';
-import { isWhy, whyWhy } from '../../records/generated/why.ts';
+import { isWhy, whyWhy, type Why } from '../../records/generated/why.ts';
 import { spawnSelf } from '../spawn-self.ts';
 import {
   readQueuedFacts,
@@ -23,6 +23,8 @@ import { printRecord } from '../output.ts';
 import type { JobReader } from '../../job/open.ts';
 import { readOutdated, whyWithOutdated } from './why-outdated.ts';
 import { gatherFacts, type Diagnosis } from '../../job/why/facts.ts';
+import { readEarlierSteps } from '../../steps/overview.ts';
+import { whyWithSteps, type EarlierSteps } from '../../text/steps.ts';
 
 /** A child that is silent for this long is blocked in a system call. */
 const SILENCE_MS = 15_000;
@@ -40,6 +42,7 @@ type ChildMessage =
       readonly earlyEnd: string;
       readonly queued: QueuedFacts | null;
       readonly outdated: readonly string[];
+      readonly steps: EarlierSteps | null;
     }
   | { readonly kind: 'error'; readonly code: string; readonly message: string };
 
@@ -65,7 +68,9 @@ const gatherForParent = async (parsed: Parsed): Promise<number> => {
     const allocations = await readAllocations(directory);
     const earlyEnd = await readEarlyEnd(directory);
     const queued = await readQueuedFacts(directory);
-    send({ kind: 'seen', seen, allocations, earlyEnd, queued, outdated });
+    doing('looking at the earlier steps');
+    const steps = await readEarlierSteps(directory);
+    send({ kind: 'seen', seen, steps, allocations, earlyEnd, queued, outdated });
   } catch (error) {
     const code = isFlockstepError(error) ? error.code : 'E_INVARIANT';
     send({ kind: 'error', code, message: messageOf(error) });
@@ -103,23 +108,21 @@ const gatherInChild = async (parsed: Parsed): Promise<Answer> => {
   return { kind: 'error', code: 'E_INVARIANT', message: `${what || 'looking'} ended early` };
 };
 
+const recordOf = (
+  { seen, outdated, earlyEnd, allocations, queued, steps }: Extract<Answer, { kind: 'seen' }>,
+  parsed: Parsed,
+): Why => {
+  const ofJob = whyWithOutdated(whyRecord(seen, typedPlace(parsed)), outdated);
+  const withNodes = whyWithAllocations(whyWithEarlyEnd(ofJob, earlyEnd), allocations);
+  return whyWithSteps(whyWithQueued(withNodes, queued), steps, allocations);
+};
+
 export const why = async (parsed: Parsed): Promise<number> => {
   if (parsed.values.parent !== undefined) return gatherForParent(parsed);
   const answer = await gatherInChild(parsed);
   if (answer.kind === 'error') throw new FlockstepError(knownCode(answer.code), answer.message);
   const record =
-    answer.kind === 'hangs'
-      ? hangingRecord(answer.what, SILENCE_MS)
-      : whyWithQueued(
-          whyWithAllocations(
-            whyWithEarlyEnd(
-              whyWithOutdated(whyRecord(answer.seen, typedPlace(parsed)), answer.outdated),
-              answer.earlyEnd,
-            ),
-            answer.allocations,
-          ),
-          answer.queued,
-        );
+    answer.kind === 'hangs' ? hangingRecord(answer.what, SILENCE_MS) : recordOf(answer, parsed);
   invariant(isWhy(record), `the record fits its schema (${whyWhy()})`);
   return printRecord(record, parsed.values, whyText);
 };

@@ -165,6 +165,27 @@ const PARAMETERS = {
   ),
 };
 
+const PIPELINES = {
+  from: flag(
+    text('JOB'),
+    'each done item of the job with this output directory is an item, and {} is a directory with ' +
+      'its stdout and its files; follows a job that is running or queued; if repeated, items are ' +
+      'paired by name',
+    { many: true, notForAgent },
+  ),
+  gather: toggle(
+    'with --from: make one item of all, once the earlier job is complete; {} has a subdirectory for each',
+    { notForAgent },
+  ),
+  'group-by': flag(text('COLUMN'), 'like --gather, with one item for each value of this column', {
+    notForAgent,
+  }),
+  'allow-failed': toggle(
+    'run a group without its items that have failed in an earlier step; the exit status is still 1',
+    { notForAgent },
+  ),
+};
+
 const EXPLORATION = {
   engine: flag(
     choice('NAME', ['symcc', 'command']),
@@ -637,6 +658,7 @@ const OTHERS = {
 export const FLAGS = {
   ...INPUTS,
   ...PARAMETERS,
+  ...PIPELINES,
   ...EXPLORATION,
   ...RESULTS,
   ...FAILURES,
@@ -683,6 +705,7 @@ const JOB_FLAG_GROUPS: readonly FlagGroup[] = [
   group('Inputs', INPUTS),
   group('Parameters', PARAMETERS),
   group('Results', RESULTS),
+  group('Pipelines', PIPELINES),
   group('Failures and running again', FAILURES),
   group('Time and resources', RESOURCES),
   group('Exploration', EXPLORATION),

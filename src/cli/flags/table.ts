@@ -71,6 +71,9 @@ const PLACEHOLDERS: Topic = {
     FILE\` takes the values from the lines of a file. \`:::+\` pairs values instead of combining
     them: \`::: a b :::+ 1 2\` runs only \`a 1\` and \`b 2\`.
 
+    With --from, {} is a directory with the stdout and the files of the earlier item, whose name and
+    values the item keeps.
+
     If a table has a column called size, {size} is its value in the item’s row. The environment
     variable size has that value too, unless it was already set. The suffixes /, //, . and /. also
     apply to values: {1/} is the base name of the first value.

@@ -41,6 +41,12 @@ const RULES: readonly Rule[] = [
     why: 'without a directory as --input',
     holds: (_, { areDirectories }) => !areDirectories.includes(true),
   },
+  {
+    flags: ['allow-failed'],
+    why: 'without --gather or --group-by',
+    holds: (values) =>
+      values.from !== undefined && values.gather !== true && values['group-by'] === undefined,
+  },
   { flags: ['rehash'], why: 'without --input', holds: ({ input }) => input === undefined },
   {
     flags: ['null'],

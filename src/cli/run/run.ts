@@ -59,6 +59,7 @@ import { EndedItems, type OutputWishes } from '../../outputs/ended-items.ts';
 import { suspendWithCommands } from './suspension.ts';
 import { SharedTerminal, hasColour, modeOf, progressOn } from './terminal.ts';
 import { workingDirectory } from '../../fs/process/raw-bytes.ts';
+import { handOverToLaterSteps, withEarlierSteps } from './step.ts';
 
 /** The message with its path and cause; with --verbose, with all fields. */
 const lineOf = (fields: Record<string, unknown>, message: string, isVerbose: boolean): string => {
@@ -258,6 +259,7 @@ const runOne = async (
         figures?.onEvent(event);
       },
     });
+    outcome = await withEarlierSteps(outcome, settings.dir);
   } catch (error) {
     outcome = failedOutcome(error);
   }
@@ -270,6 +272,7 @@ const runOne = async (
   await endedItems?.end();
   await outputs?.end(outcome.exitCode);
   progress.finish();
+  if (flags.allocation === undefined) await handOverToLaterSteps(settings.dir);
   const elapsedMs = performance.now() - startedMs;
   const report = reportOf(outcome, { run: settings.master.run, elapsedMs });
   // A master that never joined a view reports as the root, unless it was given another rank.

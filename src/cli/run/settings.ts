@@ -5,7 +5,7 @@
 import { dirname, extname, join, resolve } from 'node:path';
 import { refuseUsage } from '../../records/errors.ts';
 import { storedCopies } from '../../allocations/stored-inputs.ts';
-import type { HostOptions } from '../../api/host.ts';
+import type { HostOptions, StepHostOptions } from '../../api/host.ts';
 import type { ValuesSpec } from '../../inputs/values/load.ts';
 import type { TableOptions } from '../../inputs/values/table.ts';
 import { beginOfSources, sourcesOf } from '../../records/items/combinations.ts';
@@ -15,9 +15,10 @@ import type { Parsed } from '../flags/parse.ts';
 import { optionsOfFlags, WORKERS_MAX, type FlagValues } from '../flags/flags.ts';
 import { isColumn, plainValue } from '../../api/options/values.ts';
 import { limitOptionsOf } from './limit-options.ts';
+import { stepOptionsOf } from './step.ts';
 
 /** The paths among the options of the host are absolute, except for several `input` paths. */
-export interface Settings extends HostOptions {
+export interface Settings extends StepHostOptions {
   readonly values: ValuesSpec | null;
   readonly dir: string;
   readonly watch: boolean;
@@ -184,6 +185,7 @@ export const sourcesOfItems = ({ values, operands, command: { name } }: Parsed):
     ...(inputs.length > 0 ? ['--input'] : []),
     ...(lines === undefined ? [] : ['--each-line']),
     ...(table === undefined ? [] : ['--table']),
+    ...(values.from === undefined ? [] : ['--from']),
   ];
   if (given.length > 1)
     return refuseUsage(`${given.join(' and ')} exclude each other: items come from one of them`);
@@ -197,6 +199,8 @@ export const sourcesOfItems = ({ values, operands, command: { name } }: Parsed):
   if (inputs.length > 0 || name === 'agent') return plain;
   const at = beginOfSources(operands);
   if (at < 0) return plain;
+  if (values.from !== undefined)
+    return refuseUsage('--from and ::: exclude each other: items come from one of them');
   const combinations = operands.slice(at);
   const sources = sourcesOf(combinations).map(({ from, ...source }) => ({
     ...source,
@@ -296,7 +300,9 @@ export const settingsOf = (parsed: Parsed, launched: Launched, host: HostFacts):
     values.dir === undefined ? join(output, '.flockstep') : resolve(host.directory, values.dir);
   const callJournal = present(values['call-journal'], '--call-journal');
   const stored = values['stored-input'];
-  const continuesSelection = !isAgent && inputs.length === 0 && items.values === null;
+  const step = stepOptionsOf(parsed);
+  const continuesSelection =
+    !isAgent && inputs.length === 0 && (items.values ?? step) === undefined;
   if (continuesSelection) checkNoInputs(values, host.holdsJob?.(dir) ?? false);
   const master = {
     ...masterOptionsOf(parsed, { words: items.command, place, host }),
@@ -307,6 +313,7 @@ export const settingsOf = (parsed: Parsed, launched: Launched, host: HostFacts):
     isLocal:
       values.parent !== undefined || (values.join !== true && place.size === place.localMasters),
     values: items.values,
+    ...(step && { step }),
     ...(stored === undefined ? {} : { copies: storedCopies(dir, [stored].flat()) }),
     output,
     dir,

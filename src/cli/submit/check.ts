@@ -14,6 +14,7 @@ import { eventLine } from '../../text/progress.ts';
 import { hostOptions } from '../run/run.ts';
 import type { Settings } from '../run/settings.ts';
 import type { Order } from './order.ts';
+import { awaitedJobs } from './step.ts';
 
 const REFUSALS_SHOWN = 10;
 /** The limit of `directories` in the record of a submission. */
@@ -25,6 +26,9 @@ export interface Checked {
   readonly open: number;
   readonly failed: number;
   readonly refused: number;
+  readonly isSameSelection: boolean;
+  /** The earlier steps that go on, so that more items will come. */
+  readonly awaited: readonly string[];
   /** What readers show while the job is queued. */
   readonly found: { readonly file: CheckedInput; readonly facts: Facts };
 }
@@ -45,10 +49,17 @@ const factsOf = ({ input, nullSeparated, copies }: Settings, { items, job }: Run
 
 /** Throws what a master would. `warn` gets the refused inputs, and `say` the other remarks. */
 export const checkOrder = async (
-  { settings }: Order,
+  { settings, step }: Order,
   { say, warn }: Record<'say' | 'warn', (text: string) => void>,
 ): Promise<Checked> => {
-  const log: Log = { ...silentLog, info: (_, text) => say(text), warn: (_, text) => warn(text) };
+  const awaited = step === null ? [] : await awaitedJobs(step);
+  const log: Log = {
+    ...silentLog,
+    info: (_, text) => say(text),
+    warn: ({ isOfEarlierStep }, text) => {
+      if (isOfEarlierStep !== true || awaited.length === 0) warn(text);
+    },
+  };
   const open = new CheckedItems();
   const preview = await previewHost(hostOptions(settings, log), settings.master, 1, (_, item) =>
     open.add(item),
@@ -65,22 +76,24 @@ export const checkOrder = async (
     warn(`input refused: ${name}: ${text}`);
   if (refused.length > REFUSALS_SHOWN)
     warn(`${refused.length - REFUSALS_SHOWN} more inputs are refused`);
-  if (job === undefined) return { items, open: items, failed: 0, refused: refused.length, found };
+  const isSameSelection = job?.isSameSelection ?? false;
+  const common = { items, refused: refused.length, found, awaited, isSameSelection };
+  if (job === undefined) return { ...common, open: items, failed: 0 };
   for (const change of job.changes) say(eventLine({ kind: 'command-changed', ...change }) ?? '');
   const { pending, leased, committing, failed } = job.counts;
-  return { items, open: pending + leased + committing, failed, refused: refused.length, found };
+  return { ...common, open: pending + leased + committing, failed };
 };
 
 /** Stores the lists and the items that were checked. Resolves to their keys in the submission's record. */
 export const storeChecked = async (
   directory: RealDirectory,
   submission: number,
-  { inputs, settings }: Order,
+  { inputs, settings, step }: Order,
   { found: { file, facts } }: Checked,
 ): Promise<Pick<Submission, 'inputs' | 'checked'>> => {
   const stored = { inputs: await storeInputs(directory, submission, inputs) };
   // Without input options no master lists anything, so the ledger has all items.
-  if (settings.master.continuesSelection === true) return stored;
+  if (settings.master.continuesSelection === true && step === null) return stored;
   await storeInputs(directory, submission, [file]);
   return { ...stored, checked: { sha256: file.sha256, ...facts } };
 };

@@ -35,6 +35,7 @@ import { openOwn, type OwnBatchJob } from './own-batch-job.ts';
 import { Release } from './release.ts';
 import { asOneRun } from './one-run.ts';
 import { Recall } from './recall.ts';
+import { handOverToLaterSteps } from '../run/step.ts';
 
 /** How long other masters wait for root to record the end, because root knows the job's exit status. */
 const ROOT_WAIT_MS = 3_000;
@@ -82,12 +83,24 @@ class Allocation {
     if (!(await ticket.begin(id))) return 0;
     const text = this.whyNoStart;
     await submission.mark(start, 'began');
-    if (text === '') return null;
+    if (text === '') return (await this.leavesForEarlierStep()) ? 0 : null;
     const { exitCode } = ERRORS.E_INTERRUPTED;
     await submission.endStart(start, { batchJob: id, exitCode, code: 'E_INTERRUPTED', text });
     await this.ticket.giveUp(null);
     await say(text);
     return exitCode;
+  }
+
+  /** The batch jobs that this one has waited for may have got successors, which may need this node. */
+  private async leavesForEarlierStep(): Promise<boolean> {
+    const { submission, ticket } = this;
+    // Without an answer the master runs, and follows the earlier step itself.
+    if ((await submission.awaited().catch(() => []))?.length === 0) return false;
+    await say('an earlier step goes on: this node is given back until it has ended');
+    await submission.mark(this.start, 'idle');
+    await ticket.giveUp('due');
+    await ticket.arrangeReplacement();
+    return true;
   }
 
   around(run: MasterRunner): MasterRunner {
@@ -285,7 +298,13 @@ export const inAllocation = async (parsed: Parsed): Promise<number> => {
     );
     return 0;
   }
-  const allocation = new Allocation(own, values);
+  return runIn(new Allocation(own, values), parsed).finally(() =>
+    handOverToLaterSteps(own.submission.directory.root),
+  );
+};
+
+const runIn = async (allocation: Allocation, parsed: Parsed): Promise<number> => {
+  const { values } = parsed;
   const refusal = await allocation.begin();
   if (refusal !== null) return refusal;
   // A master that fails before it runs has no other outcome than its error.

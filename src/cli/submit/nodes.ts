@@ -75,14 +75,18 @@ export const askForNodes = async (
  * Throws E_BATCH if the batch system refuses the options. Only a real submission passes all of a site's
  * checks, so one is made and cancelled. It has no ticket and another name, so it neither works nor counts.
  */
-const tryOptions = async (submission: StoredSubmission, { jobs }: Order): Promise<void> => {
+export const tryOptions = async (
+  submission: StoredSubmission,
+  { jobs }: Order,
+  consequence: string,
+): Promise<void> => {
   const { system, record, script } = submission;
   const trial = { ...record, options: jobs.options, name: redrawName(record.name) };
   const after = (await queueOf(submission)).slice(0, 1).map(({ id }) => id);
   const id = await system
     .submit(trial, script, { ticket: `${record.number}-0`, after })
     .catch((error: unknown) => {
-      const text = `${messageOf(error)}; the batch jobs keep their options`;
+      const text = `${messageOf(error)}; ${consequence}`;
       throw new FlockstepError('E_BATCH', text, { cause: error });
     });
   await system.cancel(trial, [id]);
@@ -97,7 +101,7 @@ export const changeNodes = async (
   const before = await submission.wanted();
   if (before === null) return addMissing(submission, { nodes, options: jobs.options });
   const hasOtherOptions = optionsDigest(before.options) !== optionsDigest(jobs.options);
-  if (hasOtherOptions) await tryOptions(submission, order);
+  if (hasOtherOptions) await tryOptions(submission, order, 'the batch jobs keep their options');
   storeEnvironment(submission.directory.hostPath(submission.path('environment')));
   if (hasOtherOptions || before.nodes !== nodes)
     await submission.want({ nodes, options: jobs.options });

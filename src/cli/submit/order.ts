@@ -22,6 +22,8 @@ import { settingsOf, sourcesOfItems, type Settings } from '../run/settings.ts';
 import { SELF } from '../spawn-self.ts';
 import { isStream, readLists } from './lists.ts';
 import { planOf } from './plan.ts';
+import { stepOf } from '../../api/host.ts';
+import type { Step } from '../../steps/step.ts';
 
 /** `submit` answers these job flags itself. All others go to the masters. */
 const OWN_FLAGS: ReadonlySet<FlagName> = new Set(['dry-run', 'json', 'quiet']);
@@ -32,6 +34,8 @@ const ANY_HOST = { processors: Infinity, memory: Infinity, devices: Infinity, ma
 export interface Order {
   /** As each master will have them, except for what depends on its host. */
   readonly settings: Settings;
+  /** Null unless the job reads the results of others. */
+  readonly step: Step | null;
   readonly identity: string;
   readonly nodes: number;
   readonly replacementsMax: number;
@@ -114,6 +118,7 @@ export const orderOf = async (parsed: Parsed): Promise<Order> => {
       .digest('hex');
   return {
     settings,
+    step: await stepOf(settings, settings.master),
     identity: randomBytes(16).toString('hex'),
     nodes,
     replacementsMax,

@@ -26,8 +26,10 @@ import type { Parsed } from '../flags/parse.ts';
 import { printData, printJson } from '../output.ts';
 import { checkOrder, storeChecked, type Checked } from './check.ts';
 import { sayer, warn } from './messages.ts';
-import { askForNodes, changeNodes, goesOn, isOnSameCluster } from './nodes.ts';
+import { askForNodes, changeNodes, goesOn, isOnSameCluster, tryOptions } from './nodes.ts';
 import { orderOf, scriptOf, type Order } from './order.ts';
+import { isUpToDate, listEarlierInputs, storeSubmittedStep } from './step.ts';
+import { startLaterSteps } from '../../allocations/later-steps.ts';
 
 const IDS_SHOWN = 8;
 const SCHEMA = 'flockstep-submit-v1';
@@ -74,6 +76,7 @@ const createSubmission = async (
     replacementsMax,
     ...job,
   };
+  if (order.step !== null) await storeSubmittedStep(order.step, directory, number);
   const stored = await storeChecked(directory, number, order, checked);
   const submission = await StoredSubmission.create(directory, { ...fields, ...stored });
   if (submission === null) throw crossed(order);
@@ -87,7 +90,8 @@ const createSubmission = async (
   return submission;
 };
 
-const itemsText = ({ items, open, failed }: Checked): string => {
+const itemsText = ({ items, open, failed, awaited }: Checked): string => {
+  if (awaited.length > 0) return `this step starts after ${awaited.join(' and ')}`;
   const failures = failed === 0 ? '' : `, ${failed} failed (--retry-failed runs them again)`;
   return `${plural(items, 'item')}: ${Math.max(0, items - open - failed)} done${failures}, ${open} to run`;
 };
@@ -126,14 +130,27 @@ const submitAnew = async (
     // The masters of a stopped job admit nobody while their commands finish.
     const running = last === null ? [] : (await reconcile(last)).running;
     const after = last !== null && isOnSameCluster(last, order) ? running : [];
+    if (checked.awaited.length > 0) {
+      const ids = await askForNodes(submission, order, { after });
+      // Wrong options must be refused now, and not when the earlier step asks for the nodes.
+      if (ids.length === 0) await tryOptions(submission, order, 'nothing is submitted');
+      return { submission, ids };
+    }
     const { watch, master } = order.settings;
     if (checked.open > 0 || expectsItems || watch || master.explore?.hybrid !== undefined)
       return { submission, ids: await askForNodes(submission, order, { after }) };
+    // Only a master can record what a step has found in the earlier ones.
+    if (
+      order.step !== null &&
+      !(checked.isSameSelection && (await isUpToDate(order.step, submission.directory)))
+    )
+      return { submission, ids: await askForNodes(submission, order, { after, atLeast: 1 }) };
   } catch (error) {
     const { exitCode } = ERRORS.E_BATCH;
     await submission.end({ batchJob: '', exitCode, code: 'E_BATCH', text: messageOf(error) });
     throw error;
   }
+  if (!checked.isSameSelection) await submission.markUnlisted();
   const exitCode = checked.failed + checked.refused > 0 ? 1 : 0;
   await submission.end({ batchJob: '', exitCode, code: '', text: 'nothing was left to run' });
   sayer(order)('nothing is submitted');
@@ -171,11 +188,13 @@ export const submit = async (parsed: Parsed, { expectsItems = false } = {}): Pro
     sayer(order)(`${itemsText(checked)}; nothing was submitted`);
     return checked.refused > 0 ? 1 : 0;
   }
+  if (order.step !== null) await listEarlierInputs(order.step, sayer(order));
   const last = directory === null ? null : await StoredSubmission.open(directory);
   const submitted =
     last !== null && (await goesOn(last, order))
       ? { submission: last, ids: await changeNodes(last, order) }
       : await submitAnew(order, last, expectsItems);
+  for (const line of await startLaterSteps(submitted.submission.directory)) sayer(order)(line);
   await report(order, submitted);
   return 0;
 };

@@ -7,6 +7,7 @@ import { withinSelection } from '../../text/selection-text.ts';
 import { rateText } from '../../text/status-text.ts';
 import { endReadingLine } from '../reading-line.ts';
 import { terminalColumns } from '../output.ts';
+import { awaitedText } from '../../text/steps.ts';
 
 const LINES_INTERVAL_MS = 10_000;
 const COLUMNS_UNKNOWN = 80;
@@ -27,8 +28,13 @@ const lineOf = (status: Status): { readonly facts: string; readonly text: string
   const hasCounts = epoch !== null && (state === 'running' ? !isOpening : pending + leased > 0);
   const counts = hasCounts ? [`${bar(items - pending - leased, items)} ${countsText(status)}`] : [];
   const found = hasCounts && status.campaign !== undefined ? [campaignBrief(status.campaign)] : [];
-  const parts = [...counts, ...found, rateText(status), ...nodes].filter((part) => part !== '');
-  return { facts: [...counts, ...found, ...nodes].join(), text: parts.join('; ') };
+  const parts = [...counts, ...found, rateText(status), awaitedText(status), ...nodes].filter(
+    (part) => part !== '',
+  );
+  return {
+    facts: [...counts, ...found, awaitedText(status), ...nodes].join(),
+    text: parts.join('; '),
+  };
 };
 
 export class WaitProgress {

@@ -194,7 +194,7 @@ export class ExportTree {
 }
 
 /** Users edit small files, and many items share one stored content. Copying these costs little. */
-const COPIED_BYTES_MAX = 1024 * 1024;
+export const COPIED_BYTES_MAX = 1024 * 1024;
 
 /** A file system may have no modes, or give all files to one user, who alone may change them. */
 const REFUSALS: ReadonlySet<string> = new Set(['EPERM', 'EACCES', 'ENOTSUP', 'ENOSYS']);
@@ -207,7 +207,7 @@ const unlessRefused = (change: () => void): void => {
   }
 };
 
-const setAttributes = (path: string | Buffer, { mode, modifiedUs }: Attributes): void => {
+export const setAttributes = (path: string | Buffer, { mode, modifiedUs }: Attributes): void => {
   // Node drops what is below a microsecond, so a rounding error must lead away from zero.
   const seconds = (modifiedUs + Math.sign(modifiedUs) / 2) / 1e6;
   // It takes a negative number for the present time, but not a negative number in a string.

@@ -7,8 +7,13 @@ import type { NewItem } from '../rules/requests.ts';
 import { valuesOf } from '../../records/items/values.ts';
 import type { Selector } from './selector.ts';
 
-const isFile = ({ adopted, parameters }: Pick<NewItem, 'adopted' | 'parameters'>): boolean =>
-  !adopted && valuesOf(parameters).length === 0;
+/** The result that a step reads can change under one name, as a file can. */
+const isFile = ({
+  adopted,
+  parameters,
+  from,
+}: Pick<NewItem, 'adopted' | 'parameters' | 'from'>): boolean =>
+  !adopted && (from !== undefined || valuesOf(parameters).length === 0);
 
 export class CorrectedInputs {
   private readonly selector: Selector;

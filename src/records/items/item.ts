@@ -87,7 +87,7 @@ export interface ItemState extends ItemInput {
 export interface Lease
   extends
     Pick<ItemState, 'losses' | 'interruptions' | 'overruns' | 'exhausted'>,
-    Pick<ItemInput, 'origin' | 'byName' | 'position' | 'rank'>,
+    Pick<ItemInput, 'origin' | 'byName' | 'position' | 'rank' | 'from'>,
     Pick<ItemInput, 'modifiedNs' | 'inode' | 'watchedNs' | 'unhashed'> {
   readonly item: string;
   readonly token: number;

@@ -8,6 +8,7 @@ import type {
 } from '../../records/record-kinds.ts';
 import { plural, shellWords } from '../../words/words.ts';
 import { fact, tally, type Description } from '../../records/inspection.ts';
+import type { PipelineStep } from '../../records/generated/pipeline-step.ts';
 
 export const describeSubmission = (submission: Submission): Description => ({
   headline: `number ${submission.number}: ${submission.system} jobs called ${submission.name}`,
@@ -35,4 +36,12 @@ export const describeAllocationEnd = (end: AllocationEnd): Description => ({
 export const describeQueue = ({ jobs }: Queue): Description => ({
   headline: plural(jobs.length, 'batch job'),
   facts: jobs.length === 0 ? [] : [fact('states', tally(jobs.map(({ state }) => state)))],
+});
+
+export const describeStep = ({ from, end }: PipelineStep): Description => ({
+  headline: `reads ${plural(from.length, 'job')}`,
+  facts: [
+    ...from.map(({ name }) => fact('from', name)),
+    ...(end?.problems ?? []).map(({ kind, text }) => fact(kind, text)),
+  ],
 });

@@ -46,6 +46,7 @@ import {
   describeSubmission,
   describeTicket,
   describeWanted,
+  describeStep,
 } from './allocations.ts';
 import {
   describeCall,
@@ -101,6 +102,7 @@ import { CALL_SNAPSHOT } from '../../records/generated/call-snapshot.ts';
 import { STORED_LISTING } from '../../records/generated/stored-listing.ts';
 import { COVERAGE } from '../../records/generated/coverage.ts';
 import { parseJson } from '../../words/json.ts';
+import { PIPELINE_STEP } from '../../records/generated/pipeline-step.ts';
 
 /** Larger files are not read. The largest record is a result with many files. */
 export const INSPECT_BYTES_MAX = RESULT_BYTES_MAX;
@@ -175,6 +177,7 @@ const ROWS: ReadonlyMap<string, Row> = new Map<string, Row>([
   ...sealed('end of an allocation', ALLOCATION_END, describeAllocationEnd),
   ...sealed('ticket of a batch job', TICKET, describeTicket),
   ...sealed('nodes wanted', WANTED, describeWanted),
+  ...sealed('step of a pipeline', PIPELINE_STEP, describeStep),
   ...sealed('queue', QUEUE, describeQueue),
   ...sealed('job', JOB, describeJob),
   ...sealed('round of a job', ROUND, describeRound),

@@ -1,0 +1,61 @@
+/** The flags that make a job a step of a pipeline, and what the other steps mean for the end of a run. */
+import { startLaterSteps } from '../../allocations/later-steps.ts';
+import { openCoordinationForReading } from '../../fs/open.ts';
+import type { MasterOutcome } from '../../members/events.ts';
+import { refuseUsage } from '../../records/errors.ts';
+import { errorOf, problemsBefore } from '../../steps/problems.ts';
+import type { StepOptions } from '../../steps/step.ts';
+import type { Parsed } from '../flags/parse.ts';
+import { isExploring } from '../flags/unused.ts';
+import { printMessage } from '../output.ts';
+
+/** The limits of the schema. */
+const JOBS_MAX = 64;
+const COLUMN_CHARACTERS_MAX = 256;
+
+/** Undefined without --from. Throws E_USAGE. */
+export const stepOptionsOf = (parsed: Parsed): StepOptions | undefined => {
+  const { values, typed } = parsed;
+  const { 'group-by': groupBy, gather = false, 'allow-failed': allowsFailed = false } = values;
+  const from = [values.from ?? []].flat();
+  if (from.length === 0) {
+    const alone = (['gather', 'group-by', 'allow-failed'] as const).find((name) => typed.has(name));
+    return alone === undefined
+      ? undefined
+      : refuseUsage(`--${alone} needs --from with the earlier job`);
+  }
+  if (from.length > JOBS_MAX) refuseUsage(`--from may be given at most ${JOBS_MAX} times`);
+  if (isExploring(parsed))
+    refuseUsage('--from does not fit an exploration, whose inputs are files');
+  for (const name of ['feedback', 'watch', 'once-per-content'] as const)
+    if (values[name] === true)
+      refuseUsage(`--from and --${name} exclude each other: the earlier job decides the items`);
+  if (groupBy === undefined) return { from, gathers: gather, allowsFailed };
+  if (groupBy.length > COLUMN_CHARACTERS_MAX)
+    refuseUsage('--group-by: no column has so long a name');
+  return { from, gathers: true, groupBy, allowsFailed };
+};
+
+/** A step whose own items have ended is complete only if the earlier steps are. */
+export const withEarlierSteps = async (
+  outcome: MasterOutcome,
+  dir: string,
+): Promise<MasterOutcome> => {
+  if (outcome.error !== null) return outcome;
+  const error = errorOf(await problemsBefore(openCoordinationForReading(dir)));
+  if (error === null) return outcome;
+  return {
+    ...outcome,
+    exitCode: error.exitCode,
+    error: { code: error.code, message: error.message },
+  };
+};
+
+export const handOverToLaterSteps = async (dir: string): Promise<void> => {
+  try {
+    for (const line of await startLaterSteps(openCoordinationForReading(dir)))
+      await printMessage(`flockstep: ${line}\n`);
+  } catch {
+    // The directory cannot be used, which the master has reported.
+  }
+};

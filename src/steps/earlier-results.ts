@@ -1,0 +1,263 @@
+/** The ended items of one earlier job. A poll reads what is new, and each result once. */
+import { MISSING_MS } from '../allocations/rules/queue-plan.ts';
+import { yieldIfDue } from '../fs/listing.ts';
+import { isCoordination } from '../job/locate.ts';
+import { portsOf } from '../job/open.ts';
+import { ResultRecords } from '../job/results/records.ts';
+import { endedResult } from '../job/results/rows.ts';
+import { openCount } from '../job/rules/why.ts';
+import { readStep, type Problem, type StepEnd } from '../job/step-record.ts';
+import { LedgerFollower } from '../ledger/follower.ts';
+import { lastSelection } from '../ledger/selection/selections.ts';
+import type { EndedItem, ItemChange } from '../ledger/shard/follower.ts';
+import { FlockstepError, isFlockstepError } from '../records/errors.ts';
+import type { Parameters } from '../records/items/item.ts';
+import { placeOf } from '../records/items/values.ts';
+import { VISIBILITY_TIMEOUT_MS } from '../records/limits.ts';
+import { MemberWatch } from '../steering/member-watch.ts';
+import { plural } from '../words/words.ts';
+import { goesOn, readActivity, type Activity } from './activity.ts';
+import { readList } from './lists.ts';
+import { outputDigest } from './output.ts';
+import { endingsDigest, namesText, problem, problemsBefore } from './problems.ts';
+import { goneError, type EarlierJob } from './step.ts';
+
+export interface Named {
+  readonly name: string;
+  readonly parameters: Parameters;
+}
+
+export interface Row extends Named {
+  readonly epoch: string;
+  readonly item: string;
+  /** 0 if the command has left nothing, so that there is no record. */
+  readonly token: number;
+  /** Tells items of one name apart. */
+  readonly origin: string;
+  readonly watchedNs: string;
+  readonly isFailed: boolean;
+  isCurrent: boolean;
+  /** The digest of its output; null until the whole result was seen. */
+  output: string | null;
+}
+
+export interface Conclusion {
+  readonly read: StepEnd['read'][number];
+  readonly problems: readonly Problem[];
+  /** The items that have no result because of a failure, here or in a step before. */
+  readonly missing: readonly Named[];
+}
+
+const rowOf = (ended: EndedItem): Row => {
+  const { epoch, item, token, state, status, ending, isCurrent } = ended;
+  const { name, origin, parameters } = endedResult(ended);
+  return {
+    epoch,
+    item,
+    token: state.record === '' ? 0 : token,
+    name: name ?? item,
+    // Files that commands have left have no position, and may share a name.
+    origin: origin ?? (name === null || placeOf(parameters) === Infinity ? item : name),
+    parameters,
+    watchedNs: state.watchedNs ?? ending?.result.watchedNs ?? '0',
+    isFailed: status === 'failed',
+    isCurrent,
+    output: null,
+  };
+};
+
+export class EarlierResults {
+  readonly job: EarlierJob;
+  /** As of the last poll. */
+  activity: Activity | null = null;
+  /** True once nothing more will come. */
+  hasEnded = false;
+  /** The keys that have got a result. The caller removes them. */
+  readonly news = new Set<string>();
+  private readonly keyedBy: 'name' | 'origin';
+  private readonly warn: (text: string) => void;
+  private readonly follower: LedgerFollower;
+  private readonly members: MemberWatch;
+  private readonly records: ResultRecords;
+  private readonly rows = new Map<string, Row>();
+  private readonly byKey = new Map<string, Row[]>();
+  private readonly unread = new Set<Row>();
+  private isCurrent = false;
+  private hasWarnedOfCut = false;
+  private idleSinceMs: number | null = null;
+
+  constructor(job: EarlierJob, keyedBy: 'name' | 'origin', warn: (text: string) => void) {
+    this.job = job;
+    this.keyedBy = keyedBy;
+    this.warn = warn;
+    this.follower = new LedgerFollower(portsOf(job.directory));
+    this.members = new MemberWatch(portsOf(job.directory));
+    this.records = new ResultRecords(job.output);
+  }
+
+  get keys(): Iterable<string> {
+    return this.byKey.keys();
+  }
+
+  /** The current items with this key. Of a watched file, only the last content counts. */
+  rowsOf(key: string): Row[] {
+    const latest = new Map<string, Row>();
+    for (const row of this.isCurrent ? (this.byKey.get(key) ?? []) : []) {
+      const { watchedNs } = latest.get(row.origin) ?? row;
+      if (row.isCurrent && BigInt(row.watchedNs) >= BigInt(watchedNs)) latest.set(row.origin, row);
+    }
+    return [...latest.values()];
+  }
+
+  /** Throws E_EARLIER_GONE. */
+  async poll(signal?: AbortSignal): Promise<void> {
+    const { name, directory } = this.job;
+    try {
+      await this.pollJob(signal);
+    } catch (error) {
+      const gone = isFlockstepError(error) ? error.details['job'] : undefined;
+      if (gone === 'replaced') throw goneError(name, 'was replaced by another job');
+      throw gone === 'removed' || !isCoordination(directory.root) ? goneError(name) : error;
+    }
+  }
+
+  /** The job is looked at before and after its ledger, because a run may end or begin in between. */
+  private async pollJob(signal?: AbortSignal): Promise<void> {
+    const { name, directory } = this.job;
+    const activity = await readActivity(directory);
+    for await (const change of this.follower.changes()) this.apply(change);
+    const { epoch } = this.follower;
+    const selection = epoch === null ? 0 : (await lastSelection(directory, epoch)).selection;
+    const wasCurrent = this.isCurrent;
+    this.isCurrent =
+      activity.isCurrent && this.follower.states().every((shard) => shard.selection >= selection);
+    // Another job's half of a pair may have come while this one could not be trusted.
+    if (this.isCurrent && !wasCurrent) for (const key of this.keys) this.news.add(key);
+    if (this.isCurrent) await this.readOutputs(signal);
+    const after = goesOn(activity) ? activity : await readActivity(directory);
+    const isIdle = !goesOn(after) && after.position === activity.position;
+    this.activity = after;
+    this.idleSinceMs = isIdle ? (this.idleSinceMs ?? performance.now()) : null;
+    this.hasEnded =
+      this.idleSinceMs !== null &&
+      this.isEndCertain(activity, performance.now() - this.idleSinceMs);
+    if (this.hasEnded && after.kind === 'missing') throw goneError(name, 'holds no job');
+  }
+
+  private isEndCertain({ kind, job, state, submission }: Activity, idleMs: number): boolean {
+    // An empty queue proves nothing at first, and a `run` or `submit` may just be beginning.
+    if ((kind === 'missing' || submission?.isClosed === false) && idleMs < MISSING_MS) return false;
+    if (state?.phase !== 'done') return job === null || this.members.isOver(job.view);
+    return !this.isCurrent || this.unread.size === 0 || idleMs >= VISIBILITY_TIMEOUT_MS;
+  }
+
+  private apply(change: ItemChange): void {
+    const known = this.rows.get(change.item);
+    if (known !== undefined) {
+      known.isCurrent = change.kind === 'selection' && change.isCurrent;
+      this.note(known);
+    }
+    if (change.kind === 'selection') return;
+    this.rows.delete(change.item);
+    if (change.kind !== 'ended') return;
+    const row = rowOf(change);
+    this.rows.set(row.item, row);
+    const key = row[this.keyedBy];
+    this.byKey.set(key, (this.byKey.get(key) ?? []).concat(row));
+    this.note(row);
+  }
+
+  private note(row: Row): void {
+    if (row.isCurrent && !row.isFailed) this.unread.add(row);
+    else this.unread.delete(row);
+  }
+
+  private async readOutputs(signal?: AbortSignal): Promise<void> {
+    for (const row of this.unread) {
+      await yieldIfDue();
+      if (signal?.aborted === true) return;
+      row.output ??= this.outputOf(row);
+      if (row.output === null) continue;
+      this.unread.delete(row);
+      this.news.add(row[this.keyedBy]);
+    }
+  }
+
+  private outputOf(row: Row): string | null {
+    const { name, output } = this.job;
+    if (row.token === 0) return outputDigest(null, output);
+    const record = this.records.ofAttempt(row);
+    if (record === null || !this.records.isPublished(record)) return null;
+    const { truncated, file, sha256 } = record.stdout;
+    if (truncated === true && file?.sha256 !== sha256 && !this.hasWarnedOfCut) {
+      this.hasWarnedOfCut = true;
+      this.warn(
+        `${name} has only a part of the standard output of ${row.name}: run it again with a higher --max-output`,
+      );
+    }
+    return outputDigest(record, output);
+  }
+
+  private whyUnfinished(activity: Activity): string {
+    const { kind, state, submission } = activity;
+    if (goesOn(activity)) return `is still ${kind}`;
+    if (kind === 'stuck') return 'has batch jobs that never start';
+    if (!this.isCurrent && submission?.isUnlisted === true)
+      return 'was submitted with other inputs and nothing to run; `flockstep run` with those inputs records them';
+    if (state === null || !this.isCurrent) return 'has stopped before it listed its inputs';
+    if (state.phase === 'done') return '';
+    const left = openCount(state.items);
+    if (left === 0) return 'has stopped before it had all its inputs';
+    const names = this.follower
+      .states()
+      .flatMap(({ items, pending, leased, committing }) =>
+        [leased, committing, pending].flatMap(([first, second]) =>
+          [first, second].flatMap((item) =>
+            item === undefined ? [] : (items.get(item)?.name ?? item),
+          ),
+        ),
+      );
+    return `has stopped with ${plural(left, 'item')} left: ${namesText(names, left)}`;
+  }
+
+  private async missingBefore(): Promise<Iterable<Named>> {
+    const { name, directory } = this.job;
+    const digest = (await readStep(directory))?.end?.missing;
+    if (digest === undefined) return [];
+    const list = readList<Named>({ directory, epoch: this.follower.epoch ?? '' }, digest);
+    if (list !== null) return list;
+    throw new FlockstepError(
+      'E_RECORD',
+      `${name} has lost the list of the items that it lacks: run it again`,
+    );
+  }
+
+  async conclude(activity: Activity): Promise<Conclusion> {
+    const { name, directory } = this.job;
+    const lacking = [...this.keys].flatMap((key) =>
+      this.rowsOf(key).filter(({ output }) => output === null),
+    );
+    const failed = lacking.filter(({ isFailed }) => isFailed).map((row) => row.name);
+    const lost = lacking.filter(({ isFailed }) => !isFailed).map((row) => row.name);
+    const why = this.whyUnfinished(activity);
+    const problems = this.isCurrent ? await problemsBefore(directory, name) : [];
+    if (why !== '') problems.push(problem('unfinished', `${name} ${why}`));
+    else if (lost.length > 0)
+      problems.push(
+        problem(
+          'failed',
+          `${name} has lost files of ${plural(lost.length, 'result')} (--rerun all makes them again): ${namesText(lost)}`,
+        ),
+      );
+    if (failed.length > 0)
+      problems.push(
+        problem(
+          'failed',
+          `${plural(failed.length, 'item')} failed in ${name}: ${namesText(failed)}`,
+        ),
+      );
+    const endings = await endingsDigest(activity, this.follower.states());
+    const missing = [...lacking, ...(await this.missingBefore())];
+    return { read: { position: activity.position, endings }, problems, missing };
+  }
+}

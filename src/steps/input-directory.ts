@@ -1,0 +1,156 @@
+/**
+ * Makes the directory `{}` of one attempt. It lies in the attempt's stage, so it is private and goes
+ * with the stage. Nothing is synced, because each attempt makes its own.
+ */
+import { constants, statSync, symlinkSync, writeFileSync } from 'node:fs';
+import { copyFile } from 'node:fs/promises';
+import { basename, dirname } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { yieldIfDue } from '../fs/listing.ts';
+import { removeGradually } from '../fs/remove-gradually.ts';
+import { isCoordination } from '../job/locate.ts';
+import { findJob } from '../job/open.ts';
+import {
+  checked,
+  COPIED_BYTES_MAX,
+  ExportTree,
+  setAttributes,
+  type Content,
+} from '../job/results/export-tree.ts';
+import { ResultRecords } from '../job/results/records.ts';
+import type { LaidOut } from '../ports/inputs.ts';
+import { storeError } from '../records/errors.ts';
+import { VISIBILITY_TIMEOUT_MS } from '../records/limits.ts';
+import type { Result } from '../records/result.ts';
+import { bytesOfText } from '../words/bytes.ts';
+import { labelsOf, type Member, type References } from './items.ts';
+import { clone, LinkedFiles } from './large-files.ts';
+import { readList, type ListPlace } from './lists.ts';
+import { layoutOf } from './output.ts';
+import { goneError, type EarlierJob, type Step } from './step.ts';
+
+const LOOK_AGAIN_MS = 200;
+
+/** The item cannot run, and the others can. */
+class Refusal extends Error {}
+
+interface Target {
+  readonly tree: ExportTree;
+  readonly links: LinkedFiles;
+}
+
+/** Another host has seen the file, so this one will soon, unless it was removed. */
+const awaitVisible = async <T>(
+  what: string,
+  look: () => Promise<T | null> | T | null,
+): Promise<T> => {
+  for (let waitedMs = 0; waitedMs < VISIBILITY_TIMEOUT_MS; waitedMs += LOOK_AGAIN_MS) {
+    const found = await look();
+    if (found !== null) return found;
+    await sleep(LOOK_AGAIN_MS);
+  }
+  throw new Refusal(`${what} is missing or damaged`);
+};
+
+const putFile = async (
+  target: Buffer,
+  file: Content & { readonly size: number },
+  links: LinkedFiles,
+): Promise<void> => {
+  if ('bytes' in file) return writeFileSync(target, file.bytes, { flag: 'wx' });
+  if ('target' in file) return symlinkSync(bytesOfText(file.target), target);
+  const { path, attributes } = file;
+  const { size, mode } = statSync(path);
+  if (size !== file.size)
+    throw new Refusal(`${path} is damaged: it has ${size} of ${file.size} bytes`);
+  const isLarge = size > COPIED_BYTES_MAX;
+  if (!isLarge || !(await clone(path, target))) {
+    // Equal contents are stored once, with the mode of the first.
+    const lacksMode = ((attributes?.mode ?? 0) & ~mode & 0o100) !== 0;
+    if (isLarge && !lacksMode && (await links.link(path, target, mode))) return;
+    await copyFile(path, target, constants.COPYFILE_EXCL);
+  }
+  if (attributes !== undefined) setAttributes(target, attributes);
+};
+
+export class InputDirectories {
+  private readonly step: Step;
+  private readonly place: ListPlace;
+  private readonly labels: readonly string[];
+  private readonly records = new Map<EarlierJob, ResultRecords>();
+
+  constructor(step: Step, place: ListPlace) {
+    this.step = step;
+    this.place = place;
+    this.labels = labelsOf(step);
+  }
+
+  /** Leaves the directory incomplete once `isOver` holds. Throws E_EARLIER_GONE. */
+  async make(path: string, from: References, isOver: () => boolean): Promise<LaidOut> {
+    await removeGradually(path);
+    const target = { tree: new ExportTree(dirname(path)), links: new LinkedFiles(path) };
+    target.tree.makeDirectory(basename(path));
+    try {
+      for (const member of await this.membersOf(from))
+        for (const [at, reference] of member.from.entries()) {
+          if (isOver()) return { refusal: 'the command was not started' };
+          const folder = [basename(path), member.folder, this.labels[at]].filter(Boolean).join('/');
+          await this.put(target, folder, this.step.from[at], reference);
+        }
+    } catch (error) {
+      if (error instanceof Refusal) return { refusal: `not run: ${error.message}` };
+      throw error;
+    }
+    return { path, prefix: target.links.prefix };
+  }
+
+  private async membersOf(from: References): Promise<Iterable<Member>> {
+    const list = from[0]?.list;
+    if (list === undefined) return [{ folder: '', from }];
+    return awaitVisible('the list of its group', () => readList<Member>(this.place, list));
+  }
+
+  private async recordOf(
+    job: EarlierJob,
+    { epoch, item, token }: References[number],
+  ): Promise<Result | null> {
+    if (item === undefined || token === undefined) return null;
+    const { name, directory, output } = job;
+    if (!this.records.has(job) && !isCoordination(directory.root)) throw goneError(name);
+    const records = this.records.get(job) ?? new ResultRecords(output);
+    this.records.set(job, records);
+    return awaitVisible(`the result ${item.slice(0, 12)} of ${name}`, async () => {
+      const record = records.ofAttempt({ epoch, item, token });
+      if (record !== null && records.isPublished(record)) return record;
+      if (!isCoordination(directory.root)) throw goneError(name);
+      if ((await findJob(directory))?.view.epoch !== epoch)
+        throw goneError(name, 'was replaced by another job');
+      return null;
+    });
+  }
+
+  private async put(
+    { tree, links }: Target,
+    folder: string,
+    job: EarlierJob | undefined,
+    reference: References[number],
+  ): Promise<void> {
+    if (job === undefined)
+      throw new Refusal('this master has fewer --from than the one that added the item');
+    const { files, directories } = layoutOf(
+      await this.recordOf(job, reference),
+      job.output,
+      folder,
+    );
+    if (![...files.keys(), ...directories.keys()].every((path) => tree.fits(path)))
+      throw new Refusal(`a path in its result of ${job.name} is too long`);
+    for (const [path, file] of files) {
+      await yieldIfDue();
+      tree.makeDirectory(dirname(checked(path)));
+      await putFile(tree.hostPath(path), file, links).catch((error: unknown) => {
+        throw error instanceof Refusal ? error : storeError('write', `${tree.root}/${path}`, error);
+      });
+    }
+    tree.putDirectories(directories);
+  }
+}

@@ -1,0 +1,104 @@
+/**
+ * Why a step is incomplete although its own items have ended. A step stores what it has found in the
+ * earlier jobs, and that counts only for as long as their items have not changed.
+ */
+import { hash } from 'node:crypto';
+import type { RealDirectory } from '../fs/directory.ts';
+import { yieldIfDue } from '../fs/listing.ts';
+import { followLink, readStep, type Problem, type StepEnd } from '../job/step-record.ts';
+import type { ShardState } from '../ledger/rules/ledger.ts';
+import { isSelected } from '../ledger/rules/selection.ts';
+import { boundedText, FlockstepError } from '../records/errors.ts';
+import { shortened } from '../words/error-text.ts';
+import { compareNames } from '../words/name-order.ts';
+import { printable } from '../words/words.ts';
+import { goesOn, readActivity, type Activity } from './activity.ts';
+
+const NAMES_SHOWN = 5;
+const NAME_BYTES_SHOWN = 60;
+/** The limit of the schema. */
+const PROBLEMS_MAX = 64;
+
+export const problem = (kind: Problem['kind'], text: string): Problem => ({
+  kind,
+  text: boundedText(printable(text)),
+});
+
+/** `count` is the number of all items, of which `names` may have only some. */
+export const namesText = (names: readonly string[], count = names.length): string => {
+  const shown = names.toSorted(compareNames).slice(0, NAMES_SHOWN);
+  const more = count > shown.length ? ` and ${count - shown.length} more` : '';
+  return shown.map((name) => shortened(name, NAME_BYTES_SHOWN, 'beginning')).join(', ') + more;
+};
+
+export const isUnfinished = (problems: readonly Problem[]): boolean =>
+  problems.some(({ kind }) => kind === 'unfinished');
+
+/** In a diamond, the problems of the first step arrive twice. Unfinished work comes first. */
+export const distinct = (problems: readonly Problem[]): Problem[] =>
+  [...new Map(problems.map((each) => [each.text, each])).values()]
+    .toSorted((a, b) => Number(isUnfinished([b])) - Number(isUnfinished([a])))
+    .slice(0, PROBLEMS_MAX);
+
+/** Stays the same over a run that changes no item. It does not depend on the order of the items. */
+export const endingsDigest = async (
+  { job, state, isCurrent }: Activity,
+  states: readonly ShardState[],
+): Promise<string> => {
+  let sum = 0n;
+  for (const { items, selection } of isCurrent ? states : [])
+    for (const [item, each] of items) {
+      if (isSelected(each, selection) && each.phase !== 'withdrawn')
+        sum ^= BigInt(`0x${hash('sha256', `${item} ${each.grants} ${each.phase}`)}`);
+      await yieldIfDue();
+    }
+  const problems = job === null ? [] : (await readStep(job.directory))?.end?.problems;
+  return hash('sha256', JSON.stringify([job?.view.epoch, state?.phase, `${sum}`, problems]));
+};
+
+const hasChanged = async (
+  earlier: RealDirectory,
+  read?: StepEnd['read'][number],
+): Promise<boolean> => {
+  const activity = await readActivity(earlier);
+  const { kind, position, job } = activity;
+  if (goesOn(activity)) return true;
+  if (kind === 'missing' || position === read?.position) return false;
+  const states = job?.hasLedger() === true ? (await job.ledger()).states : [];
+  return (await endingsDigest(activity, states)) !== read?.endings;
+};
+
+/** A job that was removed after it had been read is no problem: users free space that way. */
+const outdatedSteps = async (
+  directory: RealDirectory,
+  name: string,
+  seen: Set<string>,
+): Promise<Problem[]> => {
+  const { from = [], end } = (seen.has(directory.root) ? null : await readStep(directory)) ?? {};
+  seen.add(directory.root);
+  const problems: Problem[] = [];
+  for (const [at, link] of from.entries()) {
+    const earlier = followLink(directory, link);
+    if (earlier === null || end === undefined) continue;
+    problems.push(...(await outdatedSteps(earlier, link.name, seen)));
+    if (await hasChanged(earlier, end.read[at]))
+      problems.push(problem('unfinished', `${name} has not read the latest run of ${link.name}`));
+  }
+  return problems;
+};
+
+/** Empty for a job that is no step. */
+export const problemsBefore = async (
+  directory: RealDirectory,
+  name = 'this step',
+): Promise<Problem[]> => {
+  const outdated = await outdatedSteps(directory, name, new Set());
+  if (outdated.length > 0) return distinct(outdated);
+  return (await readStep(directory))?.end?.problems ?? [];
+};
+
+export const errorOf = (problems: readonly Problem[]): FlockstepError | null => {
+  if (problems.length === 0) return null;
+  const code = isUnfinished(problems) ? 'E_EARLIER_UNFINISHED' : 'E_EARLIER_FAILED';
+  return new FlockstepError(code, problems.map(({ text }) => text).join('; '));
+};

@@ -1,0 +1,140 @@
+/** Finds the jobs that a step reads, from its options or from its records. */
+import { realpathSync } from 'node:fs';
+import { resolve } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { StoredSubmission } from '../allocations/submission.ts';
+import type { RealDirectory } from '../fs/directory.ts';
+import { openCoordinationForReading } from '../fs/open.ts';
+import { requireUtf8RealPath } from '../fs/process/raw-bytes.ts';
+import { isCoordination, placeOfJob, placeOfResults } from '../job/locate.ts';
+import {
+  followLink,
+  linkBetween,
+  mayBeStep,
+  readStep,
+  type StepRecord,
+} from '../job/step-record.ts';
+import { FlockstepError, isFlockstepError, refuseUsage } from '../records/errors.ts';
+
+export type Grouping = Omit<StepRecord, 'from' | 'end'>;
+
+export interface StepOptions extends Grouping {
+  /** The directories as they were typed. */
+  readonly from: readonly string[];
+}
+
+export interface EarlierJob {
+  readonly name: string;
+  readonly directory: RealDirectory;
+  readonly output: string;
+}
+
+export interface Step extends Grouping {
+  readonly from: readonly EarlierJob[];
+}
+
+/** Steps that a script starts at once, with `&`, make their directories in any order. */
+const START_MS = 3_000;
+const LOOK_AGAIN_MS = 100;
+
+export const goneError = (name: string, what = 'was removed or renamed'): FlockstepError =>
+  new FlockstepError('E_EARLIER_GONE', `the earlier step ${name} ${what}`);
+
+/** The record of an open submission, and otherwise that of the last run. */
+export const presentStep = async (directory: RealDirectory): Promise<StepRecord | null> => {
+  if (!mayBeStep(directory)) return null;
+  const submission = await StoredSubmission.open(directory);
+  return submission?.isClosed === false ? submission.step() : readStep(directory);
+};
+
+export interface Ancestor {
+  /** The names of the steps that lead to it, ending with its own. */
+  readonly names: readonly string[];
+  /** Null if it is gone. */
+  readonly directory: RealDirectory | null;
+}
+
+/** All jobs before this one, each once and the nearest first. */
+export const ancestorsOf = async (first: RealDirectory): Promise<Ancestor[]> => {
+  const found = new Map<string, Ancestor>([['', { names: [], directory: first }]]);
+  for (const { names, directory: later } of found.values()) {
+    if (later === null) continue;
+    for (const link of (await presentStep(later))?.from ?? []) {
+      const directory = followLink(later, link);
+      const key = directory?.root ?? link.path;
+      if (!found.has(key)) found.set(key, { names: [...names, link.name], directory });
+    }
+  }
+  return [...found.values()].slice(1);
+};
+
+const earlierJobAt = (name: string, path: string): EarlierJob => {
+  const directory = openCoordinationForReading(realpathSync(placeOfJob(path).dir));
+  return { name, directory, output: placeOfResults(path, {}).output };
+};
+
+const awaitJob = async (name: string): Promise<EarlierJob> => {
+  requireUtf8RealPath('--from', name);
+  for (let waitedMs = 0; ; waitedMs += LOOK_AGAIN_MS) {
+    try {
+      return earlierJobAt(name, name);
+    } catch (error) {
+      if (!isFlockstepError(error) || error.code !== 'E_DIRECTORY') throw error;
+      if (waitedMs >= START_MS)
+        throw new FlockstepError('E_EARLIER_GONE', `--from: ${error.message}`);
+    }
+    await sleep(LOOK_AGAIN_MS);
+  }
+};
+
+const checkNoCycle = async ({ name, directory }: EarlierJob, dir: string): Promise<void> => {
+  if (!isCoordination(dir)) return;
+  const own = realpathSync(dir);
+  if (directory.root === own) refuseUsage(`--from ${name}: a job cannot read its own results`);
+  const cycle = (await ancestorsOf(directory)).find((each) => each.directory?.root === own);
+  if (cycle !== undefined)
+    refuseUsage(
+      `--from ${name} makes a cycle: ${name} reads ${cycle.names.join(', which reads ')}`,
+    );
+};
+
+/** `own` has the absolute paths of the step's directories. Throws E_USAGE and E_EARLIER_GONE. */
+export const openStep = async (
+  options: StepOptions,
+  own: { readonly directory: string; readonly output: string },
+): Promise<Step> => {
+  const from: EarlierJob[] = [];
+  for (const name of options.from) {
+    if (resolve(name) === own.output)
+      refuseUsage(`--from ${name}: a job cannot read its own results`);
+    const job = await awaitJob(name);
+    if (from.some(({ directory }) => directory.root === job.directory.root))
+      refuseUsage(`--from ${name}: this job is named twice`);
+    await checkNoCycle(job, own.directory);
+    from.push(job);
+  }
+  return { ...options, from };
+};
+
+/** For a run without input options. Null unless the last run in `dir` was a step. */
+export const continuedStep = async (dir: string): Promise<Step | null> => {
+  if (!isCoordination(dir)) return null;
+  const directory = openCoordinationForReading(realpathSync(dir));
+  const record = (await presentStep(directory)) ?? (await readStep(directory));
+  if (record === null) return null;
+  const from = record.from.map((link) => {
+    const earlier = followLink(directory, link);
+    if (earlier === null) throw goneError(link.name);
+    return earlierJobAt(link.name, earlier.root);
+  });
+  const { gathers, groupBy, allowsFailed } = record;
+  return { from, gathers, allowsFailed, ...(groupBy === undefined ? {} : { groupBy }) };
+};
+
+export const recordOf = (step: Step, own: RealDirectory): StepRecord => ({
+  ...step,
+  from: step.from.map(({ name, directory }) => ({
+    name,
+    ...linkBetween(own.root, directory.root),
+  })),
+});
