@@ -10,13 +10,7 @@ import { hostname } from 'node:os';
 import { NO_TOTALS, type CoverageTotals } from '../records/exploration/entry.ts';
 import { FlockstepError } from '../records/errors.ts';
 import { layout } from '../records/layout.ts';
-import {
-  ABORT,
-  type Abort,
-  type Evidence,
-  type Transaction,
-  type View,
-} from '../records/record-kinds.ts';
+import { ABORT, type Abort, type Evidence, type View } from '../records/record-kinds.ts';
 import type { SharedDirectory } from '../ports/directory.ts';
 import { silentLog } from '../ports/log.ts';
 import { readRecordOnce } from '../ports/record-reader.ts';
@@ -29,7 +23,6 @@ import { realRandom } from '../fs/process/random.ts';
 import { openCoordinationForReading } from '../fs/open.ts';
 import { latestView } from '../members/stored-view.ts';
 import { newestEvidence } from '../proof/evidence.ts';
-import { LatestEndings, type Ending } from '../ledger/endings.ts';
 import { surveyLeases, type LeaseSurvey } from '../ledger/leases.ts';
 import { readItem } from '../ledger/reader.ts';
 import type { ItemState } from '../records/items/item.ts';
@@ -44,10 +37,6 @@ import type { LockKind } from '../records/lock-kinds.ts';
 
 export interface JobLedger extends LeaseSurvey {
   readonly shards: number;
-  /** The last ending of each item. Until `allEndings` is called, only those after the snapshots. */
-  readonly endings: ReadonlyMap<string, Ending>;
-  /** Adds the endings that the snapshots cover. Throws E_RECORD for a damaged file. */
-  readonly allEndings: () => ReadonlyMap<string, Ending>;
 }
 
 type Member = View['members'][number];
@@ -66,8 +55,6 @@ export interface JobPorts<D extends SharedDirectory = RealDirectory> extends Led
 export interface JobReaderOptions {
   /** Called before each part is read, so that a caller can name the step that hangs. */
   readonly onStep?: (description: string) => void;
-  /** Called for each transaction that is read, shard by shard and in order. */
-  readonly onTransaction?: (transaction: Transaction) => void;
 }
 
 const isStopped = ({ host, pid }: Member): boolean =>
@@ -85,24 +72,9 @@ export const portsOf = (directory: RealDirectory): JobPorts => ({
 });
 
 /** Reads the whole ledger of an epoch, which need not be that of the latest view. */
-export const readJobLedger = async (
-  ports: LedgerPorts,
-  epoch: string,
-  onTransaction?: JobReaderOptions['onTransaction'],
-): Promise<JobLedger> => {
+export const readJobLedger = async (ports: LedgerPorts, epoch: string): Promise<JobLedger> => {
   const { shards } = await readJob(ports, epoch);
-  const endings = new LatestEndings();
-  const applied = (transaction: Transaction): void => {
-    endings.apply(transaction);
-    onTransaction?.(transaction);
-  };
-  let all: JobLedger['endings'] | undefined;
-  return {
-    ...(await surveyLeases({ epoch, shards, applied }, ports)),
-    shards,
-    endings: endings.latest,
-    allEndings: () => (all ??= endings.read(ports.directory, { epoch, shards })),
-  };
+  return { ...(await surveyLeases({ epoch, shards, summariesUntil: Infinity }, ports)), shards };
 };
 
 /** Reads only the shard of the item. */
@@ -113,7 +85,7 @@ export const readItemState = async (
 ): Promise<ItemState | undefined> => {
   const ports = portsOf(directory);
   const { shards } = await readJob(ports, epoch);
-  return readItem({ epoch, shards }, ports, item);
+  return readItem({ epoch, shards, summariesUntil: Infinity }, ports, item);
 };
 
 /**
@@ -191,11 +163,11 @@ export class JobReader<D extends SharedDirectory = RealDirectory> {
     return (this.#members ??= checkLiveness(ports, this.view, { isOverviewListed }));
   }
 
-  /** The cost grows with the size of the job. */
+  /** Decodes no packed item. */
   ledger(): Promise<JobLedger> {
     const { epoch } = this.view;
     this.#step('reading the ledger', layout.ledger(epoch));
-    return (this.#ledger ??= readJobLedger(this.ports, epoch, this.#options.onTransaction));
+    return (this.#ledger ??= readJobLedger(this.ports, epoch));
   }
 
   /** The newest readable evidence of a proof of the lock. */

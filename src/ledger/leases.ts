@@ -22,7 +22,7 @@ import type { LedgerContext, LedgerPorts } from './types.ts';
 export interface HeldLease {
   readonly item: string;
   readonly state: ItemState;
-  /** The transaction that granted the lease; null if a snapshot has replaced it. */
+  /** The transaction that granted the lease; null if a snapshot or a summary has replaced it. */
   readonly since: { readonly view: number; readonly transaction: number } | null;
 }
 
@@ -37,13 +37,17 @@ export const surveyLeases = async (
   options: LedgerReaderOptions,
   ports: LedgerPorts,
 ): Promise<LeaseSurvey> => {
-  const grants = new Map<string, NonNullable<HeldLease['since']>>();
+  const grants = new Map<string, { token: number; since: HeldLease['since'] }>();
   const note = (transaction: Transaction): void => {
     options.applied?.(transaction);
     const { view, number, operations } = transaction;
     for (const operation of operations) {
       if (!isOnItem(operation)) continue;
-      if (operation.kind === 'claim') grants.set(operation.item, { view, transaction: number });
+      if (operation.kind === 'claim')
+        grants.set(operation.item, {
+          token: operation.token,
+          since: { view, transaction: number },
+        });
       else if (operation.kind !== 'commit' && operation.kind !== 'add')
         grants.delete(operation.item);
     }
@@ -52,7 +56,10 @@ export const surveyLeases = async (
   const held = states.flatMap(({ items, leased, committing }) =>
     [...leased, ...committing].flatMap((item) => {
       const state = items.get(item);
-      return state === undefined ? [] : [{ item, state, since: grants.get(item) ?? null }];
+      if (state === undefined) return [];
+      // A summary may have skipped a later grant.
+      const grant = grants.get(item);
+      return [{ item, state, since: grant?.token === state.grants ? grant.since : null }];
     }),
   );
   return { states, held };

@@ -18,7 +18,7 @@ import { applyRequests, type Effect } from './apply.ts';
 import { cancelOutcomeOf, type CancelOutcome } from './cancel.ts';
 import { MemberWatch, type WatchPorts } from './member-watch.ts';
 import { isOnItems } from './rules/state.ts';
-import { storedSelector, storedTarget, type Target } from './target.ts';
+import { storedSelector, storedTarget, type StoredLogs, type Target } from './target.ts';
 
 export const REQUEST_PROCEDURE = 'flockstep.request';
 
@@ -36,6 +36,7 @@ export interface ConfirmOptions {
   readonly signal: AbortSignal;
   /** The output directory of the job. Only requests on items need it. */
   readonly results?: Target['results'];
+  readonly stored?: StoredLogs | undefined;
 }
 
 export interface Confirmation extends Effect {
@@ -176,7 +177,7 @@ class Confirmer {
     const { ports, record } = this;
     if (ports.directory.listFresh(layout.state(view.epoch))?.includes('job.json') !== true)
       return ON_STORED;
-    const target = await storedTarget(ports, view, this.options.results ?? {});
+    const target = await storedTarget(ports, view, this.options.results ?? {}, this.options.stored);
     if (target === null) return ON_STORED;
     try {
       const effect = (await applyRequests(target, record)).get(record.position);
@@ -226,7 +227,10 @@ class Confirmer {
   private async readEffect(view: View, positions: readonly number[]): Promise<Effect> {
     const { request, position } = this.record;
     if (request.kind !== 'cancel') return {};
-    const selector = await storedSelector(this.ports, view, positions);
+    const selector = await storedSelector(this.ports, view, {
+      positions,
+      stored: this.options.stored,
+    });
     return {
       outcomes: request.items.map((item) => cancelOutcomeOf(selector.stateOf(item), position)),
     };

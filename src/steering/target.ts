@@ -1,7 +1,7 @@
 /** The ledger that a request on items changes: that of root, of a stored job, or of a dry run. */
 import { invariant } from '../records/assert.ts';
 import { identityRuleOf } from '../records/legacy/identity-rule.ts';
-import type { View } from '../records/record-kinds.ts';
+import type { Job, View } from '../records/record-kinds.ts';
 import type { ResultPort } from '../ports/results.ts';
 import { outsideLogs } from '../ledger/leases.ts';
 import { recoverShards } from '../ledger/reader.ts';
@@ -9,6 +9,7 @@ import { shardOf } from '../ledger/rules/ledger.ts';
 import { readJob } from '../ledger/selection/job-record.ts';
 import { lastSelection } from '../ledger/selection/selections.ts';
 import { Selector } from '../ledger/selection/selector.ts';
+import type { ShardLog } from '../ledger/shard/shard.ts';
 import type { LedgerPorts } from '../ledger/types.ts';
 import type { AdditionsRun } from './additions.ts';
 import type { LogPorts } from './log.ts';
@@ -40,6 +41,30 @@ export const fenceShardsOf = (
   );
 };
 
+/** The logs that a command has read, so that its later steps read only what is new. */
+export class StoredLogs {
+  #known: { readonly name: string; readonly logs: readonly ShardLog[] } | null = null;
+
+  async read(
+    ports: LedgerPorts,
+    { epoch, shards }: Job,
+    view: number,
+  ): Promise<readonly ShardLog[]> {
+    const options = { epoch, shards, summariesUntil: Infinity };
+    const name = `${epoch}.${view}`;
+    if (this.#known?.name !== name || this.#known.logs.some((log) => log.hasEnded))
+      this.#known = { name, logs: outsideLogs(options, ports, view) };
+    const { logs } = this.#known;
+    await recoverShards(logs, options, ports);
+    return logs;
+  }
+}
+
+interface Reading {
+  readonly positions?: readonly number[];
+  readonly stored?: StoredLogs | undefined;
+}
+
 /**
  * The selector of a stored job whose last view is `view`, read at least up to `positions`. Its writes
  * throw E_EVICTED once a later view has entered their shard, because the masters of that view would
@@ -48,12 +73,10 @@ export const fenceShardsOf = (
 export const storedSelector = async (
   ports: LedgerPorts,
   { epoch, view }: Pick<View, 'epoch' | 'view'>,
-  positions: readonly number[] = [],
+  { positions = [], stored = new StoredLogs() }: Reading = {},
 ): Promise<Selector> => {
   const job = await readJob(ports, epoch);
-  const options = { epoch, shards: job.shards, summariesUntil: Infinity };
-  const logs = outsideLogs(options, ports, view);
-  await recoverShards(logs, options, ports);
+  const logs = await stored.read(ports, job, view);
   for (const [shard, position] of positions.entries()) await logs[shard]?.readUntil(position);
   const { selection } = await lastSelection(ports.directory, epoch);
   const selector = new Selector(
@@ -78,8 +101,9 @@ export const storedTarget = async (
   ports: LedgerPorts,
   view: Pick<View, 'epoch' | 'view'>,
   results: Target['results'],
+  stored?: StoredLogs,
 ): Promise<Target | null> => {
-  const selector = await storedSelector(ports, view);
+  const selector = await storedSelector(ports, view, { stored });
   if (selector.states.some((state) => state.view === 0)) return null;
   return {
     ports,

@@ -8,7 +8,7 @@ import { lastCommand } from '../../ledger/selection/rounds.ts';
 import { predictAdd } from '../../steering/add.ts';
 import { readLogEnd, type Appended } from '../../steering/log.ts';
 import { storeAdd, storeRetry } from '../../steering/store.ts';
-import { storedSelector } from '../../steering/target.ts';
+import { StoredLogs, storedSelector } from '../../steering/target.ts';
 import type { JobReader } from '../../job/open.ts';
 import { readState } from '../../job/state.ts';
 import { findInputs, type AddedInputs, type Target } from './added-inputs.ts';
@@ -36,7 +36,7 @@ const checkPositions = (command: string, isListed: boolean): void => {
     );
 };
 
-const targetInJob = async (job: JobReader): Promise<Target> => {
+const targetInJob = async (job: JobReader, stored: StoredLogs): Promise<Target> => {
   const { ports, view } = job;
   const { epoch, run, members } = view;
   const command = await lastCommand(ports, epoch);
@@ -45,12 +45,18 @@ const targetInJob = async (job: JobReader): Promise<Target> => {
     run.startsWith('local-') &&
     members.every(({ host }) => host === hostname()) &&
     (await openSubmission(job.directory)) === null;
-  return { ports, epoch, command, isLocal, selector: await storedSelector(ports, view) };
+  return {
+    ports,
+    epoch,
+    command,
+    isLocal,
+    selector: await storedSelector(ports, view, { stored }),
+  };
 };
 
-const targetOf = async (steerable: Steerable): Promise<Target> => {
+const targetOf = async (steerable: Steerable, stored: StoredLogs): Promise<Target> => {
   const { job, ports, directory } = steerable;
-  if (job?.hasLedger() === true) return targetInJob(job);
+  if (job?.hasLedger() === true) return targetInJob(job, stored);
   const queued = await queuedJob(directory);
   if (queued === null) throw tooEarly(steerable);
   checkPositions(queued.script, false);
@@ -102,7 +108,8 @@ export const addItems = async (
   await checkRelease(steerable);
   if (host !== null && (await presentStep(steerable.directory)) !== null)
     refuseUsage('this job takes its items from an earlier step (--from): add them there');
-  const target = await targetOf(steerable);
+  const stored = new StoredLogs();
+  const target = await targetOf(steerable, stored);
   const inputs = host === null ? null : await findInputs(target, host, steerable.say);
   const predicted = predictAdd(target.selector, inputs?.items ?? null, retryFailed);
   const recount = await countingQueued(steerable.directory, inputs?.items ?? null, retryFailed);
@@ -110,7 +117,7 @@ export const addItems = async (
     inputs === null
       ? await storeRetry(steerable.ports, target.epoch, target.selector?.applied)
       : await storeInputs(steerable, target, inputs, retryFailed);
-  const confirmation = await confirm(steerable, record);
+  const confirmation = await confirm(steerable, record, stored);
   const { isLive, trouble } = confirmation;
   const counts = recount(confirmation.counts ?? predicted);
   const refused = inputs?.refused ?? 0;

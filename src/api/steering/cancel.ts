@@ -4,14 +4,16 @@ import { FlockstepError } from '../../records/errors.ts';
 import { printable } from '../../words/words.ts';
 import type { CancelOutcome } from '../../steering/cancel.ts';
 import { storeCancel } from '../../steering/store.ts';
+import { StoredLogs, storedSelector } from '../../steering/target.ts';
 import {
   ID_CHARACTERS_MIN,
   findResults,
   idOfFile,
   refuseAmbiguous,
+  type FoundItem,
 } from '../../job/results/item-query.ts';
 import type { ItemResult } from '../../job/results/item-result.ts';
-import { listResults } from '../../job/results/results.ts';
+import { rowsForQueries } from '../../job/named-items.ts';
 import { cancelInQueue } from './cancel-queued.ts';
 import { NOT_BEGUN, queuedJob } from './queued.ts';
 import {
@@ -37,10 +39,11 @@ const TEXTS: Readonly<Record<CancelOutcome | 'requested', string>> = {
 
 const OF_DEAD_HOLDER = 'is cancelled; its master had died or fallen silent';
 
-const itemOf = async (results: readonly ItemResult[], query: string): Promise<ItemResult> => {
-  const named = findResults(results, query);
-  const file = named.length > 0 ? null : await idOfFile(query);
-  const found = (file === null ? named : findResults(results, file)).map(({ state }) => state);
+/** Resolves to at least the rows that these queries can mean. */
+type RowsFor = (queries: readonly string[]) => Promise<readonly ItemResult[]>;
+
+const itemOf = (fitting: readonly FoundItem<ItemResult>[], query: string): ItemResult => {
+  const found = fitting.map(({ state }) => state);
   const quoted = JSON.stringify(printable(query));
   const [item] = found;
   if (item === undefined)
@@ -55,13 +58,20 @@ const itemOf = async (results: readonly ItemResult[], query: string): Promise<It
   return refuseAmbiguous(quoted, names);
 };
 
-const itemsOf = async (
-  results: readonly ItemResult[],
-  queries: readonly string[],
-): Promise<ItemResult[]> => {
-  const items = new Set<ItemResult>();
-  for (const query of queries) items.add(await itemOf(results, query));
-  return [...items];
+/** A query that fits no item may be the path of an input. */
+const itemsOf = async (rowsFor: RowsFor, queries: readonly string[]): Promise<ItemResult[]> => {
+  const rows = await rowsFor(queries);
+  const fitting = new Map(queries.map((query) => [query, findResults(rows, query)]));
+  const contents = new Map<string, string>();
+  for (const [query, found] of fitting) {
+    const content = found.length > 0 ? null : await idOfFile(query);
+    if (content !== null) contents.set(query, content);
+  }
+  const rowsOfFiles = contents.size === 0 ? [] : await rowsFor([...contents.values()]);
+  for (const [query, content] of contents) fitting.set(query, findResults(rowsOfFiles, content));
+  const items = Array.from(fitting, ([query, found]) => itemOf(found, query));
+  // An item of a queued job has an empty key.
+  return [...new Map(items.map((row) => [row.item === '' ? row : row.item, row])).values()];
 };
 
 const store = async (
@@ -82,19 +92,18 @@ const store = async (
   await checkRelease(steerable);
   if (queued !== null) {
     const results = await queued.results(options);
-    const found = await itemsOf(results, queries);
+    const found = await itemsOf(() => Promise.resolve(results), queries);
     const stored = await cancelInQueue({ steerable, queued }, { found, results });
     return { ...stored, found, isQueued: true };
   }
   if (job?.hasLedger() !== true) throw tooEarly(steerable);
-  const found = await itemsOf(await listResults(options, job), queries);
-  const { record } = await storeCancel(
-    ports,
-    job.view.epoch,
-    found.map(({ item }) => item),
-    (await job.ledger()).states[0]?.applied,
-  );
-  return { record, confirmation: await confirm(steerable, record), found, isQueued: false };
+  const { epoch } = job.view;
+  const logs = new StoredLogs();
+  const { states, applied } = await storedSelector(job.ports, job.view, { stored: logs });
+  const found = await itemsOf((some) => rowsForQueries(ports, { epoch, states }, some), queries);
+  const keys = found.map(({ item }) => item);
+  const { record } = await storeCancel(ports, epoch, keys, applied);
+  return { record, confirmation: await confirm(steerable, record, logs), found, isQueued: false };
 };
 
 export const cancelItems = async (

@@ -11,6 +11,7 @@ import { RealCorpus } from '../../inputs/corpus.ts';
 import { openCoordinationDirectory, openCoordinationForReading } from '../../fs/open.ts';
 import { keyFor, hasEarlierMasters } from '../../steering/callers.ts';
 import { confirmRequest, exitStatusOf, type Confirmation } from '../../steering/confirm.ts';
+import type { StoredLogs } from '../../steering/target.ts';
 import type { JobPlace } from '../../job/locate.ts';
 import { findJob, portsOf, type JobPorts, type JobReader } from '../../job/open.ts';
 
@@ -70,6 +71,7 @@ export const checkRelease = async ({ job, withinAnswerTimeout }: Steerable): Pro
 export const confirm = (
   { ports, place, key, withinAnswerTimeout }: Steerable,
   record: StoredRequest,
+  stored?: StoredLogs,
 ): Promise<Confirmation> => {
   const { dir, output } = place;
   const about = { epoch: record.state.epoch, directory: dir, output: output ?? dir, input: [] };
@@ -77,7 +79,7 @@ export const confirm = (
   const supersede = (item: string, token: number): Promise<void> =>
     (corpus ??= new RealCorpus(about)).supersede(item, token);
   return withinAnswerTimeout((signal) =>
-    confirmRequest(ports, record, { key, signal, results: { supersede } }),
+    confirmRequest(ports, record, { key, signal, results: { supersede }, stored }),
   );
 };
 

@@ -180,6 +180,10 @@ export class DoneTable {
     return this.marks.at(entry);
   }
 
+  keyStart(entry: number): number {
+    return this.rows.pageOf(entry).getUint32(this.rows.offsetOf(entry));
+  }
+
   /** The first four bytes of a row's identity digest. */
   identityHash(entry: number): number {
     return this.rows.pageOf(entry).getUint32(this.rows.offsetOf(entry) + NAME_AT);

@@ -25,6 +25,7 @@ import { isSelected } from './selection.ts';
  * contains NUL.
  */
 const ADDED_BY_PROGRAM = nameDigest('\0brought');
+const HASHES_WITHOUT_IDENTITY = [0, ADDED_BY_PROGRAM.readUInt32BE(0)];
 
 const hexOf = (bytes: Uint8Array): string =>
   Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength).toString('hex');
@@ -142,6 +143,17 @@ export class ItemTable {
     return entry >= 0 && nameDigest(identity).equals(this.done.row(entry).name);
   }
 
+  /** False only if every done row has an identity, and none has one with these digests. */
+  mayHaveDone(digests: readonly Buffer[]): boolean {
+    const hashes = new Set([
+      ...HASHES_WITHOUT_IDENTITY,
+      ...digests.map((it) => it.readUInt32BE(0)),
+    ]);
+    for (let entry = 0; entry < this.done.count; entry++)
+      if (hashes.has(this.done.identityHash(entry))) return true;
+    return false;
+  }
+
   /** Adds the identity digests of all items in this selection or a later one. */
   collectIdentities(into: DigestSet, selection: number): void {
     for (const state of this.held.values())
@@ -158,9 +170,8 @@ export class ItemTable {
     for (const [item, state] of this.held)
       if (state.adopted && state.parent === null) yield [item, state];
     yield* this.packedWhere(FLAG.fromProgram);
-    const hashes = new Set([0, ADDED_BY_PROGRAM.readUInt32BE(0)]);
     yield* this.doneWhere((entry) => {
-      if (!hashes.has(this.done.identityHash(entry))) return false;
+      if (!HASHES_WITHOUT_IDENTITY.includes(this.done.identityHash(entry))) return false;
       const digest = this.done.row(entry).name;
       const { selection } = readMark(this.done.mark(entry));
       return ADDED_BY_PROGRAM.equals(digest) || (isZero(digest) && selection === undefined);

@@ -95,6 +95,10 @@ export class ShardLog {
     return this.#reader.state;
   }
 
+  get hasEnded(): boolean {
+    return this.#context.ended() !== null;
+  }
+
   get idle(): boolean {
     return this.#queue.length === 0 && this.#running === null;
   }
