@@ -14,10 +14,11 @@ import { mountOf } from '../src/fs/mount/mount.ts';
 import { benchBusy } from './busy.ts';
 import { benchIdle } from './idle.ts';
 import { benchItems } from './items.ts';
-import { busyText, idleText, itemsText, pythonText, type BenchRecord } from './page.ts';
+import { benchLarge } from './large.ts';
+import { busyText, idleText, itemsText, largeText, pythonText, type BenchRecord } from './page.ts';
 import { benchPython } from './python.ts';
 
-const NAMES = ['items', 'idle', 'busy', 'python'] as const;
+const NAMES = ['items', 'idle', 'busy', 'python', 'open', 'done'] as const;
 const SCHEMA = 'flockstep-bench-v2';
 
 const pathOf = (name: string): string => fileURLToPath(new URL(`../../${name}`, import.meta.url));
@@ -110,4 +111,8 @@ if (isWanted('busy')) {
 if (isWanted('python')) {
   const python = { ...where, ...benchPython(options) };
   await tell({ schema: SCHEMA, python }, pythonText(python));
+}
+for (const kind of (['open', 'done'] as const).filter(isWanted)) {
+  const part = { ...where, ...(await benchLarge(kind, options)) };
+  await tell({ schema: SCHEMA, [kind]: part }, largeText(part));
 }

@@ -2,6 +2,7 @@
 import { COMMANDS, FEW, type ItemsPart } from './items.ts';
 import type { BusyPart } from './busy.ts';
 import type { IdlePart } from './idle.ts';
+import type { LargePart } from './large.ts';
 import type { PythonPart } from './python.ts';
 
 interface Where {
@@ -19,6 +20,8 @@ export interface BenchRecord {
   readonly idle?: IdlePart & Where;
   readonly busy?: BusyPart & Where;
   readonly python?: PythonPart & Where;
+  readonly open?: LargePart & Where;
+  readonly done?: LargePart & Where;
 }
 
 /** Three significant digits; large figures whole. */
@@ -102,16 +105,43 @@ export const pythonText = (part: PythonPart & Where): string => {
   return [whereText(part), figures, ...skippedText(part)].join('\n\n');
 };
 
+export const largeText = (part: LargePart & Where): string => {
+  const { jobs } = part;
+  const sizeOf = (items: number): string => items.toLocaleString('en').replaceAll(',', ' ');
+  const headings = jobs.flatMap(({ items }) => [`${sizeOf(items)} items: CPU s`, 'MB']);
+  const rows = (jobs[0]?.costs ?? []).map(({ name }, at) => [
+    name,
+    ...jobs
+      .flatMap(({ costs }) => costs[at] ?? [])
+      .flatMap((cost) => [figure(cost.processorSeconds), cost.megabytes.toFixed(0)]),
+  ]);
+  const firstRows = (jobs.at(-1)?.costs ?? []).flatMap(({ name, firstRowSeconds }) =>
+    firstRowSeconds === undefined ? [] : [`${name}: ${figure(firstRowSeconds)} s`],
+  );
+  return [
+    whereText(part),
+    ...(rows.length === 0 ? [] : [table(['command', ...headings], rows)]),
+    ...(firstRows.length === 0
+      ? []
+      : [`Time to the first row of the largest job. ${firstRows.join('; ')}.`]),
+    ...skippedText(part),
+  ].join('\n\n');
+};
+
 export const performanceBlocks = ({
   items,
   idle,
   busy,
   python,
+  open,
+  done,
 }: BenchRecord): Record<string, string> => ({
   items: items === undefined ? 'Not measured.' : itemsText(items),
   idle: idle === undefined ? 'Not measured.' : idleText(idle),
   busy: busy === undefined ? 'Not measured.' : busyText(busy),
   python: python === undefined ? 'Not measured.' : pythonText(python),
+  open: open === undefined ? 'Not measured.' : largeText(open),
+  done: done === undefined ? 'Not measured.' : largeText(done),
 });
 
 const BLOCK = /(<!-- generated:(\w+) -->).*?(<!-- end -->)/gs;

@@ -8,7 +8,13 @@ import { readSources } from '../ledger/selection/source-catalog.ts';
 import type { LedgerPorts } from '../ledger/types.ts';
 import { nameDigest } from '../records/items/item-key.ts';
 import type { ItemState } from '../records/items/item.ts';
-import { fitsQuery, isIdPrefix, mentionOf, type Searchable } from './results/item-query.ts';
+import {
+  findAmong,
+  fitsQuery,
+  isIdPrefix,
+  mentionOf,
+  type Searchable,
+} from './results/item-query.ts';
 import type { ItemResult } from './results/item-result.ts';
 import { ListingBuilder } from './results/listing.ts';
 import { mayHaveNamesakes } from './results/namesakes.ts';
@@ -30,15 +36,21 @@ class Search {
     this.#states = states;
   }
 
-  /** `hasFiles` says that some inputs of the job have an origin as their identity. */
-  addNamed(names: readonly string[], hasFiles: boolean): void {
-    const wanted = new Set<unknown>(names);
+  /**
+   * Returns the queries that are the name of an item which is not done, and adds all items with those
+   * names. `hasFiles` says that some inputs of the job have an origin as their identity.
+   */
+  addNamed(queries: readonly string[], hasFiles: boolean): ReadonlySet<string> {
+    const wanted = new Set<unknown>(queries);
     const test: Test = (_, { name }) => wanted.has(name);
-    for (const shard of this.#states) this.#addAll(shard, maybeNamed(shard.items, names), test);
-    const areIdentities = !hasFiles && ![...this.rows.values()].some(mayHaveNamesakes);
-    for (const shard of this.#states)
-      if (!areIdentities || shard.items.mayHaveDone(names.map(nameDigest)))
-        this.#addDone(shard, names, test);
+    for (const shard of this.#states) this.#addAll(shard, maybeNamed(shard.items, queries), test);
+    const rows = [...this.rows.values()];
+    const names = new Set(rows.flatMap(({ name }) => name ?? []));
+    const areIdentities = !hasFiles && !rows.some(mayHaveNamesakes);
+    for (const shard of names.size === 0 ? [] : this.#states)
+      if (!areIdentities || shard.items.mayHaveDone(Array.from(names, nameDigest)))
+        this.#addDone(shard, [...names], test);
+    return names;
   }
 
   addFitting(queries: readonly string[]): void {
@@ -106,10 +118,10 @@ export const rowsForQueries = async (
   const { roots } = await readSources(ports, epoch);
   const search = new Search(ports, states);
   // A name has precedence over everything else that a query can mean.
-  search.addNamed(queries, roots.length > 0);
-  const names = new Set(Array.from(search.rows.values(), ({ name }) => name));
+  const names = search.addNamed(queries, roots.length > 0);
   const others = queries.filter((query) => !names.has(query));
   if (others.length > 0) search.addFitting(others);
-  if (search.rows.size > Math.max(1, names.size)) search.addNamesakes();
+  const rows = [...search.rows];
+  if (queries.some((query) => findAmong(rows, query).length > 1)) search.addNamesakes();
   return [...search.builder.finish(false, roots).rows()];
 };

@@ -220,3 +220,37 @@ test('an item table keeps of a done item its token and record', () => {
   assert.deepEqual([...items], [[itemOf(1), doneState(3, record)]]);
   assert.deepEqual([items.size, items.has(itemOf(1)), items.has(itemOf(2))], [1, true, false]);
 });
+
+test('items whose packs have left the decoded ones come back whole, in any order', () => {
+  const items = new ItemTable(64);
+  const stateOf = (index: number) =>
+    ({ ...doneState(0, ''), phase: 'pending', name: `é "${index}"\n` }) as const;
+  for (let index = 0; index < 2000; index++) items.set(itemOf(index), stateOf(index));
+  const first = items.get(itemOf(0));
+  for (let step = 0; step < 2000; step++) {
+    const index = (step * 769) % 2000;
+    assert.deepEqual(items.get(itemOf(index)), stateOf(index));
+  }
+  assert.notEqual(items.get(itemOf(0)), first, 'the table has not kept the object');
+});
+
+test('a snapshot with packs holds the shard as it was captured, whatever happens before it is encoded', () => {
+  const state = busyShard();
+  const captured = captureShard(state, true);
+  ask(state, { kind: 'claim', count: 3 }, { kind: 'add', items: [newItem(500)] });
+  const back = restored(atOnce(encodeSnapshot(captured, incarnationOf(0))));
+  assert.ok(back.ok);
+  assert.equal(difference(busyShard(), back.state), null);
+});
+
+test('a snapshot with a repeated or a cut pack is refused', () => {
+  const captured = captureShard(busyShard(), true);
+  const cut = captured.packs.map((encode) => () => encode().subarray(0, 70));
+  for (const [packs, reason] of [
+    [[...captured.packs, ...captured.packs], 'it names a packed item twice'],
+    [cut, 'a line of packed items is not whole'],
+  ] as const) {
+    const bytes = atOnce(encodeSnapshot({ ...captured, packs }, incarnationOf(0)));
+    assert.deepEqual(restored(bytes), { ok: false, reason });
+  }
+});

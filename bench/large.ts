@@ -1,0 +1,126 @@
+/** What each command costs on jobs of several sizes, whose items are open or done. */
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { LARGE_JOB_LINE, makeLargeJob } from './large-job.ts';
+import { processorMsOfTree, stopMaster } from './processes.ts';
+import { environment, FLOCKSTEP } from './product.ts';
+
+interface Cost {
+  readonly name: string;
+  readonly processorSeconds: number;
+  readonly megabytes: number;
+  /** Until the first output, for a command that lists every item. */
+  readonly firstRowSeconds?: number;
+}
+
+export interface LargePart {
+  /** Each job has the same list of costs. */
+  readonly jobs: readonly { readonly items: number; readonly costs: readonly Cost[] }[];
+  readonly skipped: readonly string[];
+}
+
+const TIME = '/usr/bin/time';
+const SIZES = [1_000, 100_000, 1_000_000];
+const SHORT_SIZES = [1_000];
+const OPEN_JOB_LINE = [
+  ...['run', '--each-line', 'list', '--workers', '1'],
+  ...['--', 'sh', '-c', 'echo "$1"; sleep 1', 'sh', '{}'],
+];
+const POLL_MS = 200;
+
+const measure = async (cwd: string, name: string, words: readonly string[]): Promise<Cost> => {
+  const beganMs = performance.now();
+  const line = ['-o', 'cost', '-f', '%U %S %M', ...FLOCKSTEP, ...words];
+  const child = spawn(TIME, line, { cwd, env: environment(), stdio: ['ignore', 'pipe', 'pipe'] });
+  let firstRowSeconds = Number.NaN;
+  let said = '';
+  child.stdout.once('data', () => (firstRowSeconds = (performance.now() - beganMs) / 1000));
+  child.stderr.on('data', (chunk: Buffer) => (said += chunk.toString()));
+  const [status] = (await once(child, 'close')) as [number | null];
+  // Status 1 says that the job is unfinished, or has a failed item.
+  if (status !== 0 && status !== 1) throw new Error(`${name} ended with ${status}: ${said}`);
+  const figures = readFileSync(join(cwd, 'cost'), 'utf8').trim().split(/\s/).slice(-3);
+  const [user, system, kilobytes] = figures.map(Number) as [number, number, number];
+  const cost = { name, processorSeconds: user + system, megabytes: kilobytes / 1024 };
+  return words.includes('--csv') ? { ...cost, firstRowSeconds } : cost;
+};
+
+const measureCommands = async (cwd: string, state: string, item: number): Promise<Cost[]> => [
+  await measure(cwd, `${state}: \`status\``, ['status']),
+  await measure(cwd, `${state}: \`why\``, ['why']),
+  await measure(cwd, `${state}: \`cancel\``, ['cancel', `${item}`]),
+  await measure(cwd, `${state}: \`add\``, ['add', ':::', state]),
+  await measure(cwd, `${state}: \`results --done\``, ['results', '--done']),
+];
+
+/** Runs the job until it has listed its inputs, and then calls `meanwhile`. */
+const withMaster = async (
+  cwd: string,
+  { name, isKilled }: { readonly name: string; readonly isKilled: boolean },
+  meanwhile?: () => Promise<Cost[]>,
+): Promise<Cost[]> => {
+  const [program = '', ...words] = [...FLOCKSTEP, ...OPEN_JOB_LINE];
+  const master = spawn(program, words, {
+    cwd,
+    env: environment(),
+    stdio: ['ignore', 'ignore', 'pipe'],
+  });
+  let said = '';
+  master.stderr.on('data', (chunk: Buffer) => (said += chunk.toString()));
+  try {
+    while (!said.includes('inputs found')) {
+      if ((master.exitCode ?? master.signalCode) !== null) throw new Error(`${name}: ${said}`);
+      await sleep(POLL_MS);
+    }
+    const processorSeconds = processorMsOfTree(master.pid as number) / 1000;
+    const others = (await meanwhile?.()) ?? [];
+    const peak = /VmHWM:\s*(\d+)/.exec(readFileSync(`/proc/${master.pid}/status`, 'utf8'));
+    return [{ name, processorSeconds, megabytes: Number(peak?.[1]) / 1024 }, ...others];
+  } finally {
+    if (isKilled) master.kill('SIGKILL');
+    await stopMaster(master);
+  }
+};
+
+const measureOpen = async (cwd: string, items: number): Promise<Cost[]> => {
+  const lines = Array.from({ length: items }, (_, index) => `${index + 1}\n`);
+  writeFileSync(join(cwd, 'list'), lines.join(''));
+  const first = { name: '`run`, until all inputs are listed', isKilled: true };
+  return [
+    ...(await withMaster(cwd, first, () => measureCommands(cwd, 'running', items))),
+    ...(await measureCommands(cwd, 'killed', items - 1)),
+    ...(await withMaster(cwd, { name: 'the same `run` line again', isKilled: false })),
+    ...(await measureCommands(cwd, 'stopped', items - 2)),
+  ];
+};
+
+const measureDone = async (cwd: string, items: number): Promise<Cost[]> => {
+  const output = await makeLargeJob(cwd, { items });
+  return [
+    await measure(cwd, '`status`', ['status', output]),
+    await measure(cwd, '`results --csv`, from the ledger', ['results', output, '--csv']),
+    await measure(cwd, '`results --csv` again', ['results', output, '--csv']),
+    await measure(cwd, 'the same `run` line again', LARGE_JOB_LINE),
+  ];
+};
+
+export const benchLarge = async (
+  kind: 'open' | 'done',
+  { short }: { readonly short: boolean },
+): Promise<LargePart> => {
+  if (!existsSync(TIME)) return { jobs: [], skipped: [`large jobs, because ${TIME} is missing`] };
+  const jobs: LargePart['jobs'][number][] = [];
+  for (const items of short ? SHORT_SIZES : SIZES) {
+    const cwd = mkdtempSync(join(tmpdir(), 'flockstep-bench-'));
+    try {
+      jobs.push({ items, costs: await (kind === 'open' ? measureOpen : measureDone)(cwd, items) });
+    } finally {
+      rmSync(cwd, { recursive: true, force: true });
+    }
+  }
+  return { jobs, skipped: [] };
+};

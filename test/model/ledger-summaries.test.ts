@@ -1,0 +1,207 @@
+/** Every answer from packs and summaries equals that of a replay of all transactions. */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { latestFailures } from '../../src/job/latest-failures.ts';
+import { rowsForQueries } from '../../src/job/named-items.ts';
+import { findAmong } from '../../src/job/results/item-query.ts';
+import { outsideLogs } from '../../src/ledger/leases.ts';
+import { readLedger, recoverShards } from '../../src/ledger/reader.ts';
+import { checkState } from '../../src/ledger/rules/invariants.ts';
+import { shardOf, type ShardState } from '../../src/ledger/rules/ledger.ts';
+import { countsOf, firstOpenIn } from '../../src/ledger/rules/summary.ts';
+import { Selector } from '../../src/ledger/selection/selector.ts';
+import { silentLog } from '../../src/ports/log.ts';
+import { identityOf } from '../../src/records/items/item-input.ts';
+import { nameDigest } from '../../src/records/items/item-key.ts';
+import { placeOf } from '../../src/records/items/values.ts';
+import { History, SHARDS } from '../support/ledger-history.ts';
+import { EPOCH, incarnationOf, newItem, ORIGIN, World } from '../support/ledger-world.ts';
+
+const { FLOCKSTEP_FIRST_SEED = 1, FLOCKSTEP_SEEDS, FLOCKSTEP_TEST_LONG } = process.env;
+const SEEDS = Number(FLOCKSTEP_SEEDS ?? (FLOCKSTEP_TEST_LONG === '1' ? 500 : 6));
+const JOB = { epoch: EPOCH, shards: SHARDS, origin: ORIGIN, summariesUntil: Infinity };
+
+const summariesIn = ({ files }: World): string[] =>
+  [...files.keys()].filter((path) => path.includes('/derived/'));
+
+const read = async (world: World, options = {}) => {
+  let replayed = 0;
+  const applied = (): void => void replayed++;
+  const states = await readLedger({ ...JOB, ...options, applied }, world.ports());
+  return { states, replayed };
+};
+
+/** Removes, cuts, changes and swaps summaries, and brings back those that were seen earlier. */
+const spoil = (history: History, seen: Map<string, Uint8Array>): void => {
+  const { world } = history;
+  for (const path of summariesIn(world))
+    if (!seen.has(path)) seen.set(path, world.files.get(path)?.bytes as Uint8Array);
+  for (const [path, whole] of seen) {
+    const at = history.below(whole.length);
+    const forms = [
+      () => undefined,
+      () => whole.subarray(0, at),
+      () => Uint8Array.from(whole).fill((whole[at] as number) ^ 1, at, at + 1),
+      () => [...seen.values()][history.below(seen.size)],
+    ];
+    const bytes = world.chance(0.3) ? forms[history.below(forms.length)]?.() : whole;
+    if (bytes === undefined) world.files.delete(path);
+    else world.files.set(path, { bytes, born: 0 });
+  }
+};
+
+const assertStates = ({ replays }: History, states: readonly ShardState[]): void => {
+  for (const state of states) {
+    replays[state.shard]?.assertEquals(state);
+    assert.equal(checkState(state), null);
+  }
+  const counts = countsOf(states);
+  for (const group of ['pending', 'leased', 'committing', 'done', 'failed', 'setAside'] as const)
+    assert.equal(counts[group] ?? 0, replays.flatMap((each) => each.keysIn(group)).length, group);
+  const places = replays.flatMap((replay) =>
+    (['pending', 'leased', 'committing'] as const)
+      .flatMap((group) => replay.keysIn(group))
+      .map((item) => placeOf(replay.items.get(item)?.parameters)),
+  );
+  assert.equal(firstOpenIn(states), Math.min(...places));
+};
+
+const assertFailures = ({ world, replays, failedAt }: History, states: readonly ShardState[]) => {
+  const failed = replays.flatMap((replay) =>
+    replay.keysIn('failed').flatMap((item) => {
+      const at = failedAt.get(`${item}-${replay.items.get(item)?.grants}`);
+      return at === undefined ? [] : [{ item, at }];
+    }),
+  );
+  const latest = failed.toSorted((a, b) => a.at - b.at).slice(-10);
+  assert.deepEqual(
+    latestFailures(world.ports(), states).map(({ item }) => item.slice(0, 12)),
+    latest.map(({ item }) => item.slice(0, 12)),
+  );
+};
+
+const assertSearches = async (history: History, states: readonly ShardState[]): Promise<void> => {
+  const all = history.replays.flatMap(({ items }) => [...items]);
+  const input = history.someInput();
+  const identity = identityOf(input) ?? '';
+  const keys = all.filter(([, state]) => identityOf(state) === identity).map(([item]) => item);
+  const found = states.flatMap(({ items }) => items.keysOf(identity, nameDigest(identity)));
+  assert.deepEqual(new Set(found), new Set(keys));
+  const logs = states.map((state) => ({ state }));
+  const unused = (): never => assert.fail();
+  const selector = new Selector({}, { log: silentLog, logs, readAll: unused, submit: unused });
+  assert.equal(selector.lookup('job')(identity), keys.length > 0);
+
+  const { name, item, bytes: index } = input;
+  const others = [identity, item, item.slice(0, 5), `#${index + 1}`, `size=${index}`, 'file-8'];
+  const listed = all.filter(([, { phase }]) => phase !== 'withdrawn');
+  for (const query of [name ?? '', others[history.below(others.length)] ?? '']) {
+    const rows = await rowsForQueries(history.world.ports(), { epoch: EPOCH, states }, [query]);
+    const fast = findAmong(
+      rows.map((row) => [row.item, row] as const),
+      query,
+    );
+    assert.deepEqual(
+      new Set(fast.map((each) => each.item)),
+      new Set(findAmong(listed, query).map((each) => each.item)),
+      query,
+    );
+  }
+};
+
+/** As `cancel` does on a stored job. The replay refuses what a wrong state would write. */
+const cancelFromOutside = async (history: History): Promise<void> => {
+  const { world, view } = history;
+  const logs = outsideLogs(JOB, world.ports(), view);
+  await recoverShards(logs, JOB, world.ports());
+  const { item } = history.someInput();
+  const log = logs[shardOf(item, SHARDS)];
+  await log?.submit({ kind: 'cancel', item, reason: 'cancelled', position: view });
+  await log?.submit({ kind: 'applied', position: view });
+};
+
+test('every fast answer equals a full replay, after crashes and with summaries removed, stale or damaged', async (t) => {
+  const totals = { deaths: 0, skipped: 0, retired: 0 };
+  const first = Number(FLOCKSTEP_FIRST_SEED);
+  for (let seed = first; seed < first + SEEDS; seed++)
+    await t.test(`seed ${seed}`, async () => {
+      const history = new History(seed);
+      const { world } = history;
+      const seen = new Map<string, Uint8Array>();
+      // Every attempt must have ended in the past.
+      await world.clock.sleep(1_000_000);
+      for (let run = 0; run < 5; run++) {
+        const ledger = await history.run(40);
+        if (ledger === null) totals.deaths += 1;
+        else assertStates(history, ledger.states());
+        const [fast, slow] = [await read(world), await read(world, { summariesUntil: 0 })];
+        totals.skipped += slow.replayed - fast.replayed;
+        assertStates(history, fast.states);
+        assert.deepEqual(countsOf(fast.states), countsOf(slow.states));
+        spoil(history, seen);
+        await cancelFromOutside(history);
+        const { states } = await read(world);
+        assertStates(history, states);
+        assertFailures(history, states);
+        for (let search = 0; search < 6; search++) await assertSearches(history, states);
+      }
+      totals.retired += world.retired;
+    });
+  t.diagnostic(JSON.stringify(totals));
+  if (SEEDS >= 6) for (const [name, count] of Object.entries(totals)) assert.ok(count > 0, name);
+});
+
+/** One run that adds each batch of items in a transaction, which gets a summary of its own. */
+const added = async (world: World, view: number, batches: readonly number[][]): Promise<void> => {
+  const ledger = world.ledger({
+    incarnation: incarnationOf(view),
+    view,
+    shards: 1,
+    stretchBytes: 1,
+  });
+  await ledger.recover();
+  for (const batch of batches) await ledger.add(batch.map(newItem));
+  for (let turn = 0; turn < 200; turn++) await world.clock.sleep(0);
+  await ledger.stop();
+};
+
+test('a reader replays only what no summary covers, and the next master writes the missing ones', async () => {
+  const world = new World(1);
+  const replayed = async (): Promise<number> => (await read(world, { shards: 1 })).replayed;
+  await added(world, 1, [[1], [2], [3], [4]]);
+  assert.equal(await replayed(), 0);
+  for (const path of summariesIn(world).slice(1, 3)) world.files.delete(path);
+  assert.equal(await replayed(), 2);
+  await added(world, 2, []);
+  assert.equal(await replayed(), 0);
+});
+
+test('a summary does not count once its last transaction was moved away or replaced', async () => {
+  const world = new World(1);
+  const size = async () => (await read(world, { shards: 1 })).states[0]?.items.size;
+  await added(world, 1, [[1], [2, 3, 4]]);
+  assert.equal(await size(), 4);
+  world.files.delete([...world.files.keys()].find((path) => path.endsWith('/3.json')) ?? '');
+  assert.equal(await size(), 1);
+  await added(world, 2, [[5]]);
+  assert.equal(await size(), 2);
+});
+
+test('only a snapshot with packs needs the capability, and it makes the summaries before it go', async () => {
+  for (const packedItemsMin of [10, 11]) {
+    const world = new World(1);
+    const files = { snapshotEvery: 1, stretchBytes: 1, packedItemsMin };
+    const ledger = world.ledger({ incarnation: incarnationOf(0), shards: 1, ...files });
+    await ledger.recover();
+    for (let index = 0; index < 10; index++) await ledger.add([newItem(index)]);
+    const settle = async (): Promise<void> => {
+      for (let turn = 0; turn < 200; turn++) await world.clock.sleep(0);
+    };
+    await settle();
+    assert.equal(summariesIn(world).length, 11);
+    ledger.compact();
+    await settle();
+    assert.deepEqual([ledger.counters.snapshots, summariesIn(world)], [1, []]);
+    assert.equal(world.directories.has('requires.packed-items'), packedItemsMin === 10);
+  }
+});

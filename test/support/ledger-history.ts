@@ -1,0 +1,148 @@
+/** A random history of a ledger, whose masters write frequent snapshots and summaries, and die at any file. */
+import { hash } from 'node:crypto';
+import type { Ledger } from '../../src/ledger/ledger.ts';
+import type { NewItem } from '../../src/ledger/rules/requests.ts';
+import type { Lease } from '../../src/records/items/item.ts';
+import type { Transaction } from '../../src/records/record-kinds.ts';
+import { Replay } from './ledger-replay.ts';
+import { claimSome, incarnationOf, someResult, World, type Life } from './ledger-world.ts';
+
+export const SHARDS = 2;
+const INPUTS = 400;
+const TRANSACTION_PATH = /\/ledger\/\d+\/[^/]+\/\d+\.json$/;
+
+export class History {
+  readonly world: World;
+  readonly replays = Array.from({ length: SHARDS }, () => new Replay());
+  /** When each failed attempt ended, by item and token. */
+  readonly failedAt = new Map<string, number>();
+  readonly hasFiles: boolean;
+  view = 0;
+  #selection = 0;
+  #round = 1;
+  #held: Lease[] = [];
+  #afterLink = (): void => undefined;
+
+  constructor(seed: number) {
+    this.world = new World(seed);
+    this.hasFiles = seed % 2 === 0;
+    this.world.onLink = (path, bytes) => {
+      if (TRANSACTION_PATH.test(path)) {
+        const transaction = JSON.parse(Buffer.from(bytes).toString()) as Transaction;
+        this.replays[transaction.shard]?.apply(transaction);
+      }
+      this.#afterLink();
+    };
+  }
+
+  below(count: number): number {
+    return Math.floor(this.world.random() * count);
+  }
+
+  /** Rows of values, and files that share their names, their contents or neither. */
+  someInput(index = this.below(INPUTS)): NewItem {
+    const place = { name: '#', value: `${index + 1}` };
+    const common = { bytes: index, parent: null, adopted: false, isNamed: true };
+    const rank = index % 7 === 0 ? { rank: index % 3 } : {};
+    if (this.hasFiles && index % 2 === 0) {
+      const name = `deep/file-${index % 100}`;
+      const file = { name, origin: `root-${Math.floor(index / 100)}/${name}`, parameters: [place] };
+      return { item: hash('sha256', `${index % 350}`), ...common, ...rank, ...file };
+    }
+    const values = [
+      { name: 'size', value: `${index}` },
+      { name: 'text', value: index % 5 === 0 ? 'é"\\\n\udc80' : 'plain' },
+    ];
+    const row = { name: `${index} ${values[1]?.value}`, parameters: [place, ...values] };
+    return { item: hash('sha256', `row ${index}`), ...common, ...rank, ...row };
+  }
+
+  /** Resolves to the ledger of the run's master, or to null if it has died. */
+  async run(steps: number): Promise<Ledger | null> {
+    const { world } = this;
+    const life: Life = { dead: false };
+    const ledger = this.#nextLedger(life);
+    await ledger.recover();
+    let linksLeft = world.chance(0.6) ? 1 + this.below(3 * steps) : Infinity;
+    const death = new Promise<void>((resolve) => {
+      this.#afterLink = () => {
+        life.dead ||= --linksLeft === 0;
+        if (life.dead) resolve();
+      };
+    });
+    const work = async (): Promise<void> => {
+      for (let step = 0; step < steps; step++) {
+        await this.#step(ledger);
+        ledger.compact(true);
+      }
+      await ledger.stop();
+    };
+    await Promise.race([work(), death]);
+    // Calls that have reached the server still take effect.
+    for (let turn = 0; turn < 8; turn++) await world.clock.sleep(0);
+    this.#afterLink = () => undefined;
+    return life.dead ? null : ledger;
+  }
+
+  #nextLedger(life: Life): Ledger {
+    const { world } = this;
+    const view = ++this.view;
+    if (view === 1 || world.chance(0.4)) this.#selection = view;
+    const outdated = new Set(world.chance(0.4) ? [this.#round++] : []);
+    this.#held = [];
+    const run = { view, selection: this.#selection, round: this.#round, outdated };
+    const files = {
+      snapshotEvery: world.chance(0.5) ? 4 : 1000,
+      stretchBytes: 12_000,
+      packedItemsMin: world.chance(0.7) ? 0 : Infinity,
+    };
+    const job = { shards: SHARDS, isNamed: true, maxAttempts: 2 };
+    return world.ledger({ incarnation: incarnationOf(view), ...job, ...run, ...files }, life);
+  }
+
+  async #step(ledger: Ledger): Promise<unknown> {
+    const { inputs } = ledger;
+    const item = inputs.keyOf(this.someInput());
+    switch (this.below(8)) {
+      case 0:
+      case 1:
+        return ledger.add(Array.from({ length: this.below(90) }, () => this.someInput()));
+      case 2:
+      case 3:
+        return this.#held.push(...(await claimSome(ledger, 1 + this.below(24))));
+      case 4:
+        return inputs.submit({ kind: 'cancel', item, reason: 'cancelled' });
+      case 5:
+        await Promise.all(ledger.committing().map((each) => ledger.finishCommit(each)));
+        return this.world.chance(0.2) ? inputs.retryFailed() : null;
+      default:
+        return Promise.all(this.#held.splice(0, 20).map((lease) => this.#end(ledger, lease)));
+    }
+  }
+
+  async #end(ledger: Ledger, lease: Lease): Promise<unknown> {
+    const { item, token, name, origin, content, parameters = [] } = lease;
+    const input = {
+      name: name ?? '',
+      parameters,
+      ...(origin && { origin }),
+      ...(content && { content }),
+    };
+    const result = { ...someResult, ...input, startedAt: this.failedAt.size + 1 };
+    switch (this.below(7)) {
+      case 0:
+        return ledger.release(lease);
+      case 1:
+        return ledger.inputs.submit({ kind: 'withdraw', item, token });
+      case 2:
+      case 3:
+        this.failedAt.set(`${item}-${token}`, result.startedAt);
+        return ledger.fail(lease, 'exit 1', { result, final: this.world.chance(0.5), delayMs: 5 });
+      case 4:
+        await ledger.beginCommit(lease, hash('sha256', `${item}-${token}`), { result });
+        return ledger.finishCommit(lease);
+      default:
+        return ledger.complete(lease, result);
+    }
+  }
+}

@@ -1,0 +1,73 @@
+/**
+ * The state of a shard after every transaction that was ever linked, as plain objects in a Map. It
+ * shares the transitions of one item with the product, but no table, index, snapshot or summary.
+ */
+import assert from 'node:assert/strict';
+import { doneState } from '../../src/ledger/rules/item-table.ts';
+import { Draft, type ShardState } from '../../src/ledger/rules/ledger.ts';
+import { priorityOf } from '../../src/ledger/rules/order.ts';
+import { inSelection } from '../../src/ledger/rules/selection.ts';
+import type { ItemState } from '../../src/records/items/item.ts';
+import type { Transaction } from '../../src/records/record-kinds.ts';
+
+export class Replay {
+  /** In the order of their last change. A done item keeps its input here. */
+  readonly items = new Map<string, ItemState>();
+  members: ReadonlySet<string> = new Set();
+  number = 0;
+  selection = 0;
+  applied = 0;
+
+  get leased(): string[] {
+    return this.keysIn('leased');
+  }
+
+  apply({ number, incarnation, operations }: Transaction): void {
+    assert.equal(number, ++this.number);
+    const draft = new Draft(this as unknown as ShardState, incarnation);
+    for (const operation of operations)
+      if (operation.kind === 'view') draft.enterView(operation);
+      else if (operation.kind !== 'roll') assert.equal(draft.apply(operation), null);
+    for (const [item, state] of draft.changes) {
+      this.items.delete(item);
+      this.items.set(item, state);
+    }
+    this.members = draft.actor.members;
+    this.selection = draft.selection;
+    this.applied = draft.applied;
+  }
+
+  keysIn(group: ItemState['phase'] | 'setAside'): string[] {
+    const groupOf = ({ phase, selection = 0 }: ItemState): string =>
+      (phase === 'pending' || phase === 'failed') && selection < this.selection
+        ? 'setAside'
+        : phase;
+    return [...this.items]
+      .filter(([, state]) => groupOf(state) === group)
+      .map(([item, state]) => ({ item, ...priorityOf(state) }))
+      .toSorted((a, b) => (group === 'pending' ? a.rank - b.rank || a.position - b.position : 0))
+      .map(({ item }) => item);
+  }
+
+  /** Compares every item, every count and the order of every index. */
+  assertEquals(shard: ShardState): void {
+    for (const key of ['number', 'selection', 'applied', 'members'] as const)
+      assert.deepEqual(shard[key], this[key], key);
+    for (const [item, state] of this.items) {
+      const { phase, grants, record, round, selection = 0 } = state;
+      const kept =
+        phase === 'done' ? inSelection(doneState(grants, record, round), selection) : state;
+      assert.deepEqual(shard.items.get(item), kept);
+    }
+    assert.equal(shard.items.size, this.items.size);
+    for (const group of ['pending', 'leased', 'committing', 'failed', 'withdrawn'] as const)
+      assert.deepEqual([...shard[group]], this.keysIn(group), group);
+    assert.deepEqual(new Set(shard.setAside), new Set(this.keysIn('setAside')));
+    const delayed = this.keysIn('pending').filter((item) => this.items.get(item)?.delay);
+    assert.deepEqual(shard.pending.delayed, new Set(delayed));
+    assert.deepEqual(
+      new Set(Array.from(shard.items.started(), ([item]) => item)),
+      new Set([...this.items].flatMap(([item, { grants }]) => (grants > 0 ? [item] : []))),
+    );
+  }
+}
