@@ -7,7 +7,8 @@
  *
  * Each request with an id is answered once, at the latest when the master ends. Answers to
  * different requests may come in any order. An invalid line causes one `error` message. If the
- * client disconnects, its items are released and the master leaves.
+ * client disconnects, the master leaves. The items of a client that has died have failed an attempt,
+ * and those of any other are released.
  */
 import { FlockstepError, boundedText, isFlockstepError, messageOf } from '../records/errors.ts';
 import { assertNever } from '../records/assert.ts';
@@ -19,7 +20,7 @@ import type { MasterControl } from '../master/membership.ts';
 import type { MasterEvent, MasterOutcome } from '../members/events.ts';
 import { answerOf, messageOfEvent } from './events.ts';
 import { Exchanges } from './exchanges.ts';
-import { GroupOperation, type FailureReason, type WaitOptions } from './group.ts';
+import { GroupOperation, viewEnded, type FailureReason, type WaitOptions } from './group.ts';
 import { Inbox } from './inbox.ts';
 import {
   AGENT_VERSION,
@@ -32,6 +33,8 @@ import {
 import { ClientPool } from './pool.ts';
 import { Served } from './served.ts';
 import { deferred } from '../ports/queues.ts';
+import type { WriteFile } from './completion.ts';
+import { whyInexact } from './exact-json.ts';
 
 export interface AgentWorld {
   readonly clock: Clock;
@@ -41,6 +44,9 @@ export interface AgentWorld {
   /** Limit on open claims plus held items. */
   readonly workers: number;
   readonly send: (message: AgentMessage) => void;
+  readonly writeFile: WriteFile;
+  /** Asked when a client disconnects with items. Left out: it has not. */
+  readonly hasClientDied?: () => Promise<boolean>;
   /** Opens the ports and runs the master. Rejects only if the master could not start. */
   readonly run: (pool: WorkerPool, control: MasterControl) => Promise<MasterOutcome>;
   /** Aborted to make the master leave. */
@@ -53,10 +59,21 @@ export interface AgentWorld {
 type Request<T extends AgentRequest['type']> = Extract<AgentRequest, { type: T }>;
 type OpenRequest = Request<'publish' | 'call' | 'exchange' | 'send' | 'receive'>;
 
+const DIED = 'its program died while it held the item';
+
 const usage = (text: string): FlockstepError => new FlockstepError('E_USAGE', text);
 
 const bytesOf = (text = '', base64?: string): Buffer =>
   base64 === undefined ? Buffer.from(text, 'utf8') : Buffer.from(base64, 'base64');
+
+/** Throws E_USAGE if a number in the data would change. A response fails its call, whose caller waits. */
+const checkedNumbers = (request: AgentRequest, line: string): AgentRequest => {
+  const hasData = ['call', 'respond', 'exchange', 'send'].includes(request.type);
+  const why = hasData ? whyInexact(line) : '';
+  if (why === '') return request;
+  if (request.type === 'respond') return { type: 'respond', id: request.id, ok: false, text: why };
+  throw usage(`${request.type}: ${why}`);
+};
 
 export class Agent {
   /** Resolves to the exit status once `ended` has been sent. */
@@ -78,14 +95,15 @@ export class Agent {
   private line = 0;
   private badLines = 0;
   private failed = false;
+  private isClientGone = false;
   private group = { view: 0, rank: 0, size: 1 };
   private readonly ending = deferred<number>();
   private onRoom = (): void => {};
 
   constructor(world: AgentWorld) {
     this.world = { ...world, clock: this.lifetime.clock(world.clock) };
-    const { clock, send, workers } = this.world;
-    this.pool = new ClientPool({ size: workers, clock, send });
+    const { clock, send, workers, writeFile } = this.world;
+    this.pool = new ClientPool({ size: workers, clock, send, writeFile });
     this.served = new Served(send);
     this.exchanges = new Exchanges(clock);
     this.inbox = new Inbox(clock);
@@ -110,7 +128,7 @@ export class Agent {
     if (!parsed.ok) return this.refuseLine(parsed.reason);
     const { request } = parsed;
     try {
-      this.dispatch(request);
+      this.dispatch(checkedNumbers(request, line ?? ''));
     } catch (error) {
       if (!isFlockstepError(error) || error.code === 'E_INVARIANT') throw error;
       if ('id' in request && !this.openRequests.has(request.id)) this.refuse(request.id, error);
@@ -118,16 +136,23 @@ export class Agent {
     }
   }
 
-  /**
-   * Handles a disconnect. The client's items are released, because it can no longer complete them.
-   */
+  /** Handles a disconnect. */
   clientGone(): void {
-    if (this.state === 'ended') return;
-    if (this.state === 'running') {
-      this.leaving.abort('the client is gone');
+    if (this.state === 'ended' || this.isClientGone) return;
+    this.isClientGone = true;
+    if (this.state !== 'running')
+      return this.end({ exitCode: 0, error: null, rank: null, summary: null });
+    const { hasClientDied, leave } = this.world;
+    const wasLeaving = this.leaving.signal.aborted || this.drain.signal.aborted || this.failed;
+    const hasItems = this.pool.disconnect();
+    this.leaving.abort('the client is gone');
+    const endItems = (hasDied: boolean): void => {
+      // A batch system signals the program and the agent together, which is no fault of an item.
+      this.pool.endHeld(hasDied && !leave.aborted ? DIED : undefined);
       this.now.abort('the client is gone');
-      this.pool.clientGone();
-    } else this.end({ exitCode: 0, error: null, rank: null, summary: null });
+    };
+    if (hasItems && !wasLeaving && hasClientDied !== undefined) void hasClientDied().then(endItems);
+    else endItems(false);
   }
 
   // --- Requests ---
@@ -209,11 +234,11 @@ export class Agent {
   }
 
   private complete(request: Request<'complete'>): void {
-    const { item, token, exitStatus = 0, stdout, stdoutBase64, failed = null } = request;
+    const { item, token, exitStatus = 0, stdout, stdoutBase64, stderr, failed } = request;
     if (stdout !== undefined && stdoutBase64 !== undefined)
       throw usage('complete: stdout and stdoutBase64 exclude each other');
     const bytes = bytesOf(stdout, stdoutBase64);
-    this.pool.complete(item, token, { exitStatus, stdout: bytes, failed });
+    this.pool.complete(item, token, { exitStatus, stdout: bytes, stderr, failed });
   }
 
   // --- Requests that are answered asynchronously ---
@@ -237,13 +262,19 @@ export class Agent {
       case 'call':
         return this.call(request, options);
       case 'exchange': {
-        await this.openCalls(options);
-        const payloads = await this.exchanges.exchange(request.kind, request.payload, options);
+        const { kind, payload } = request;
+        const exchange = (): Promise<unknown[]> => this.exchanges.exchange(kind, payload, options);
+        const payloads = await this.inView(exchange, {
+          ...options,
+          usesRanks: kind === 'broadcast',
+        });
         return { type: 'exchanged', id, payloads } as AgentMessage;
       }
       case 'send':
-        await this.openCalls(options);
-        await this.inbox.send(request.to, request.tag, request.data, options);
+        await this.inView(() => this.inbox.send(request.to, request.tag, request.data, options), {
+          ...options,
+          usesRanks: true,
+        });
         return { type: 'sent', id };
       case 'receive':
         return {
@@ -297,6 +328,29 @@ export class Agent {
     while (this.calls === null || this.calls.isClosed)
       await operation.within(this.nextCalls.promise);
     return this.calls;
+  }
+
+  /**
+   * Runs an operation of the group. If its view ends, the failure waits for the next view, so that the
+   * client knows its new rank by then. An operation that `usesRanks` does not move to a later view.
+   */
+  private async inView<T>(
+    operate: () => Promise<T>,
+    options: WaitOptions & { readonly usesRanks: boolean },
+  ): Promise<T> {
+    const waiting = new GroupOperation('waiting for the view', this.world.clock, options);
+    const asked = this.group.view;
+    await this.openCalls(options);
+    if (options.usesRanks && asked > 0 && asked !== this.group.view)
+      throw viewEnded('nothing was sent');
+    const next = this.nextCalls.promise;
+    try {
+      return await operate();
+    } catch (error) {
+      if (isFlockstepError(error) && error.details['hasViewEnded'] === true)
+        await waiting.within(next);
+      throw error;
+    }
   }
 
   // --- Events from the master ---

@@ -9,6 +9,11 @@ export interface AgentChannel {
    * when the connection ends. Must be called before the first `send`.
    */
   listen(onLine: (line: string) => void, onEnd: (why: string) => void): void;
+  /**
+   * Calls `listener` if the program exits while it is connected, with its failure or with null. The
+   * listener may still send lines.
+   */
+  onProgramExit?(listener: (failure: string | Error | null) => void): void;
   /** Closes the connection, which makes the agent end. */
   close(): void;
 }

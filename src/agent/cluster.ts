@@ -16,6 +16,7 @@ import { Item } from './item.ts';
 import { Lines, askOrAbort, agentEndedError, type AgentMessageOf } from './lines.ts';
 import type { WaitOptions } from './group.ts';
 import { deferred, type Deferred } from '../ports/queues.ts';
+import { REASON_CHARACTERS_MAX, withoutMiddle } from './reasons.ts';
 
 const EVENTS = [
   'waiting',
@@ -98,6 +99,7 @@ export class Cluster {
       (message) => this.receive(message),
       (why) => this.channelEnded(why),
     );
+    channel.onProgramExit?.((failure) => this.abandon(failure));
   }
 
   /**
@@ -350,7 +352,12 @@ export class Cluster {
       const result = (await served.run(args, from)) as Record<string, unknown>;
       this.lines.send({ type: 'respond', id, ok: true, result });
     } catch (error) {
-      this.lines.send({ type: 'respond', id, ok: false, text: messageOf(error) });
+      this.lines.send({
+        type: 'respond',
+        id,
+        ok: false,
+        text: withoutMiddle(messageOf(error), REASON_CHARACTERS_MAX),
+      });
     }
   }
 
@@ -379,6 +386,12 @@ export class Cluster {
     const { error = null } = this.end ?? {};
     if (error === null || error.code === 'E_INTERRUPTED') return null;
     throw new FlockstepError(knownCode(error.code), error.message);
+  }
+
+  /** The agent releases the items that a leaving program has not ended. */
+  private abandon(failure: string | Error | null): void {
+    if (failure === null) this.lines.send({ type: 'leave' });
+    else for (const item of this.items.values()) item.fail(failure).catch(() => undefined);
   }
 
   private channelEnded(why: string): void {

@@ -22,6 +22,7 @@ import {
   boundedBytes,
   groupFailure,
   jsonBytes,
+  viewEnded,
   type WaitOptions,
   type GroupView,
 } from './group.ts';
@@ -49,8 +50,14 @@ type ExchangeReply =
   | { readonly state: 'done'; readonly payloads: readonly unknown[] }
   /** The payloads exceed one reply and must be read in parts. `bytes` has their sizes. */
   | { readonly state: 'large'; readonly bytes: readonly number[] }
-  | { readonly state: 'waiting' | 'gone' | 'early' }
+  | { readonly state: 'waiting' | 'early' }
+  | { readonly state: 'gone'; readonly hasViewEnded?: true }
   | { readonly state: 'mismatch'; readonly text: string };
+
+const lostExchange = (kind: string, reply: ExchangeReply): Error =>
+  'hasViewEnded' in reply
+    ? viewEnded(kind)
+    : groupFailure('view', `${kind}: root no longer has this exchange`);
 
 export class Exchanges {
   readonly procedure: ReadingProcedure;
@@ -108,8 +115,7 @@ export class Exchanges {
       if (reply.state === 'large')
         return this.read(operation, { calls, group, sequence }, reply.bytes);
       if (reply.state === 'mismatch') throw groupFailure('mismatch', reply.text);
-      if (reply.state === 'gone')
-        throw groupFailure('view', `${kind}: root no longer has this exchange`);
+      if (reply.state === 'gone') throw lostExchange(kind, reply);
       if (reply.state === 'early') await operation.pause(20);
     }
   }
@@ -131,7 +137,7 @@ export class Exchanges {
       }
       const args = { type: 'read', view: group.view, sequence, ranks };
       const reply = (await operation.call(calls, 0, EXCHANGE, args)) as ExchangeReply;
-      if (reply.state !== 'done') throw groupFailure('view', 'root no longer has this exchange');
+      if (reply.state !== 'done') throw lostExchange('exchange', reply);
       payloads.push(...reply.payloads);
     }
     return payloads;
@@ -147,7 +153,8 @@ export class Exchanges {
     const { group } = this;
     const rank = rankOfEndpoint(from);
     if (group === null || args.view > group.view) return { state: 'early' };
-    if (args.view < group.view || !(rank < group.size)) return { state: 'gone' };
+    if (args.view < group.view) return { state: 'gone', hasViewEnded: true };
+    if (!(rank < group.size)) return { state: 'gone' };
     if (args.type === 'read') {
       const round = this.rounds.find(({ sequence }) => sequence === args.sequence);
       if (round === undefined || round.payloads.size < group.size) return { state: 'gone' };
@@ -170,7 +177,7 @@ export class Exchanges {
     if (round.mismatch === null && round.payloads.size < group.size)
       await round.changed.wait(this.clock, HELD_MS_MAX, signal);
     if (round.mismatch !== null) return { state: 'mismatch', text: round.mismatch };
-    if (this.group?.view !== group.view) return { state: 'gone' };
+    if (this.group?.view !== group.view) return { state: 'gone', hasViewEnded: true };
     if (round.payloads.size < group.size) return { state: 'waiting' };
     return replyOf(round, group.size);
   }

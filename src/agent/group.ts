@@ -24,6 +24,12 @@ export type FailureReason = 'deadline' | 'view' | 'cancelled' | 'mismatch' | 'un
 export const groupFailure = (reason: FailureReason, text: string): FlockstepError =>
   new FlockstepError('E_EXCHANGE', boundedText(text), { details: { reason } });
 
+/** A failure with the reason `view`, after which another view follows unless this master ends. */
+export const viewEnded = (what: string): FlockstepError =>
+  new FlockstepError('E_EXCHANGE', boundedText(`${what}: the view changed`), {
+    details: { reason: 'view', hasViewEnded: true },
+  });
+
 export const jsonBytes = (value: unknown): number =>
   Buffer.byteLength(JSON.stringify(value) ?? 'null');
 
@@ -62,7 +68,7 @@ export class GroupOperation {
   check(): void {
     if (this.options.signal?.aborted === true)
       throw groupFailure('cancelled', `${this.what} was cancelled`);
-    if (!this.isCurrent()) throw groupFailure('view', `${this.what}: the view changed`);
+    if (!this.isCurrent()) throw viewEnded(this.what);
     if (this.clock.now() >= this.untilMs)
       throw groupFailure('deadline', `${this.what} did not complete in time`);
   }

@@ -19,6 +19,7 @@ import {
   GroupOperation,
   boundedBytes,
   groupFailure,
+  viewEnded,
   type WaitOptions,
   type GroupView,
 } from './group.ts';
@@ -119,6 +120,7 @@ export class Inbox {
       return { from: found.from, tag: found.tag, data: found.data };
     }
     const { signal, deadlineMs } = options;
+    const { group } = this;
     const timer = new AbortController();
     let giveUp = (): void => {};
     const message = await new Promise<ReceivedMessage | null>((resolve) => {
@@ -139,8 +141,8 @@ export class Inbox {
     signal?.removeEventListener('abort', giveUp);
     if (message !== null) return message;
     if (signal?.aborted === true) throw groupFailure('cancelled', 'receive was cancelled');
-    if (deadlineMs !== undefined) throw groupFailure('deadline', 'no message came in time');
-    throw groupFailure('view', 'receive: the view changed');
+    if (this.group === group) throw groupFailure('deadline', 'no message came in time');
+    throw viewEnded('receive');
   }
 
   probe(wanted: MessageFilter): { from: number; tag: number; bytes: number } | null {
@@ -157,7 +159,7 @@ export class Inbox {
     for (;;) {
       const { state } = (await operation.call(calls, to, MESSAGE, message)) as { state: string };
       if (state === 'accepted') return;
-      if (state === 'gone') throw groupFailure('view', `message to ${to}: the view changed`);
+      if (state === 'gone') throw viewEnded(`message to ${to}`);
       if (state === 'early') await operation.pause(20);
     }
   }

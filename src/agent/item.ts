@@ -3,12 +3,13 @@
  * is durable, and reject with E_LEASE if the member no longer holds the item. Only the first of
  * them takes effect.
  */
-import { FlockstepError } from '../records/errors.ts';
+import { FlockstepError, isFlockstepError } from '../records/errors.ts';
 import type { Settlement } from '../ports/workers.ts';
 import type { ItemFiles } from './channel.ts';
 import type { Lines, AgentMessageOf } from './lines.ts';
 import type { AgentRequest } from './messages.ts';
 import { deferred, type Deferred } from '../ports/queues.ts';
+import { DETAILS_CHARACTERS_MAX, withoutMiddle } from './reasons.ts';
 
 export interface CompletionOptions {
   /** Stored with the result. */
@@ -16,6 +17,12 @@ export interface CompletionOptions {
   /** Default: 0. */
   readonly exitStatus?: number;
 }
+
+const stacksOf = (error: Error): string => {
+  const chain = new Set([error]);
+  for (const { cause } of chain) if (cause instanceof Error) chain.add(cause);
+  return [...chain].map((each) => `${each.stack ?? String(each)}\n`).join('caused by ');
+};
 
 export class Item {
   /** SHA-256 of the content. */
@@ -65,9 +72,17 @@ export class Item {
     return this.finish({ type: 'complete', ...this.lease, exitStatus, ...output });
   }
 
-  /** Fails this attempt. Any member may retry the item, up to --max-attempts. */
-  fail(reason: string): Promise<Settlement> {
-    return this.finish({ type: 'complete', ...this.lease, failed: reason.slice(0, 512) });
+  /**
+   * Fails this attempt. Any member may retry the item, up to --max-attempts. The stack of an Error, or
+   * a long reason, is stored as the standard error.
+   */
+  fail(reason: string | Error): Promise<Settlement> {
+    const failed = withoutMiddle(String(reason), DETAILS_CHARACTERS_MAX);
+    const stack =
+      reason instanceof Error
+        ? { stderr: withoutMiddle(stacksOf(reason), DETAILS_CHARACTERS_MAX) }
+        : {};
+    return this.finish({ type: 'complete', ...this.lease, failed, ...stack });
   }
 
   /** Returns the item to the job unprocessed. */
@@ -97,6 +112,14 @@ export class Item {
       throw new FlockstepError('E_LEASE', `item ${this.name ?? this.id} was ended before`);
     this.outcome = deferred();
     const forget = this.lines.send(request, this.outcome.reject);
-    return this.outcome.promise.finally(forget);
+    try {
+      return await this.outcome.promise;
+    } catch (error) {
+      // A refused request, such as one with too much output, leaves the item with this member.
+      if (isFlockstepError(error) && error.code === 'E_USAGE') this.outcome = null;
+      throw error;
+    } finally {
+      forget();
+    }
   }
 }

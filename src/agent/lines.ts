@@ -17,6 +17,7 @@ import {
 } from './messages.ts';
 import type { Deferred } from '../ports/queues.ts';
 import type { WaitOptions } from './group.ts';
+import { exactJson } from './exact-json.ts';
 
 export type AgentMessageOf<T extends AgentMessage['type']> = Extract<AgentMessage, { type: T }>;
 type WithId = Extract<AgentRequest, { id: number }>;
@@ -61,7 +62,7 @@ export class Lines {
       refused?.(agentEndedError(this.endReason));
       return () => undefined;
     }
-    const text = JSON.stringify(request);
+    const text = exactJson(request);
     const why = whyNotRequest(request, text);
     if (why !== '') {
       const error = new FlockstepError('E_USAGE', `${request.type}: ${why}`);

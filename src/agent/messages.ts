@@ -14,6 +14,7 @@ import {
 } from '../records/generated/agent-request.ts';
 import type { AgentMessage } from '../records/generated/agent-message.ts';
 import { parseJson } from '../words/json.ts';
+import { withJoinedSurrogates } from './exact-json.ts';
 
 export type { AgentMessage, AgentRequest };
 
@@ -58,6 +59,7 @@ const LONG_TEXTS = {
   contentBase64: { max: BASE64_LENGTH_MAX, instead: 'give a path' },
   stdout: { max: TEXT_BYTES_MAX, instead: 'leave a file in `out`' },
   stdoutBase64: { max: BASE64_LENGTH_MAX, instead: 'leave a file in `out`' },
+  stderr: { max: TEXT_BYTES_MAX, instead: 'leave a file in `out`' },
 } as const;
 
 const whyTooLong = (request: object): string => {
@@ -74,6 +76,7 @@ export const parseRequest = (line: string | null): ParsedRequest => {
   const refused = (reason: string): ParsedRequest => ({ ok: false, reason: boundedText(reason) });
   if (line === null)
     return refused(`longer than ${AGENT_LINE_BYTES_MAX} bytes; for a long text, give a path`);
+  line = withJoinedSurrogates(line);
   const unparsable = whyUnparsable(line);
   if (unparsable !== '') return refused(unparsable);
   const value = parseJson(line);

@@ -8,8 +8,6 @@
  */
 import { FlockstepError } from '../records/errors.ts';
 import { invariant } from '../records/assert.ts';
-import { contentDigest } from '../records/content.ts';
-import { RESULT_TAIL_BYTES, STDOUT_KEPT_BYTES } from '../records/limits.ts';
 import type { Clock } from '../ports/clock.ts';
 import type {
   Assignment,
@@ -18,11 +16,11 @@ import type {
   CommandResult,
   Settlement,
   ShutdownOutcome,
-  StreamDigest,
   WorkerEvents,
   WorkerPool,
 } from '../ports/workers.ts';
 import type { AgentMessage } from './messages.ts';
+import { digestOf, resultOfCompletion, type Completion, type WriteFile } from './completion.ts';
 
 interface Held {
   readonly assignment: Assignment;
@@ -30,27 +28,15 @@ interface Held {
   readonly timer: AbortController;
 }
 
-/** The outcome that the client reports for an item. */
-export interface Completion {
-  readonly exitStatus: number;
-  readonly stdout: Uint8Array;
-  readonly failed: string | null;
-}
-
 export interface ClientPoolOptions {
   /** Limit on open claims plus held items. */
   readonly size: number;
   readonly clock: Clock;
   readonly send: (message: AgentMessage) => void;
+  readonly writeFile: WriteFile;
 }
 
 const EMPTY = new Uint8Array(0);
-
-const digestOf = (bytes: Uint8Array): StreamDigest => ({
-  bytes: bytes.length,
-  sha256: contentDigest(bytes),
-  truncated: bytes.length > STDOUT_KEPT_BYTES,
-});
 
 export class ClientPool implements WorkerPool {
   readonly size: number;
@@ -88,15 +74,9 @@ export class ClientPool implements WorkerPool {
 
   /** Throws E_LEASE if the client does not hold the item. */
   complete(item: string, token: number, completion: Completion): void {
-    const { exitStatus, stdout, failed } = completion;
-    const kept = Buffer.from(stdout.subarray(0, STDOUT_KEPT_BYTES)).toString('base64');
-    this.end(this.workerOf(item, token), {
-      exitStatus,
-      stdout: digestOf(stdout),
-      stdoutBase64: kept,
-      stdoutTailBase64: Buffer.from(stdout.subarray(-RESULT_TAIL_BYTES)).toString('base64'),
-      ...(failed === null ? {} : { failed }),
-    });
+    const worker = this.workerOf(item, token);
+    const spool = this.held.get(worker)?.assignment.spool;
+    this.end(worker, resultOfCompletion(completion, spool, this.options.writeFile));
   }
 
   /** Throws E_LEASE if the client does not hold the item. */
@@ -104,10 +84,16 @@ export class ClientPool implements WorkerPool {
     this.end(this.workerOf(item, token), { exitStatus: null, released: true });
   }
 
-  /** Releases the items of a client that has disconnected, and any that are assigned later. */
-  clientGone(): void {
+  /** Releases every item that is assigned from now on. Returns whether the client holds items. */
+  disconnect(): boolean {
     this.gone = true;
-    for (const worker of this.held.keys()) this.end(worker, { exitStatus: null, released: true });
+    return this.held.size > 0;
+  }
+
+  /** Releases the client's items, or fails their attempts for this reason. */
+  endHeld(failed?: string): void {
+    const how = failed === undefined ? ({ released: true } as const) : { failed };
+    for (const worker of this.held.keys()) this.end(worker, { exitStatus: null, ...how });
   }
 
   setHold(hold: boolean | null): void {

@@ -16,6 +16,7 @@ import { FlockstepError, messageOf } from '../records/errors.ts';
 import { Child } from '../fs/process/child.ts';
 import { LineSplitter } from '../words/lines.ts';
 import type { LockOption } from '../records/lock-kinds.ts';
+import { onProgramExit } from './program-exit.ts';
 
 /** As the options of `flockstep agent`; times in milliseconds. */
 export interface JoinOptions extends MemberOptions {
@@ -134,6 +135,10 @@ class ProcessChannel implements AgentChannel {
       const words = startError === null ? this.child.stderrTail.trim() : messageOf(startError);
       onEnd(words === '' ? (signal ?? `exit status ${status}`) : words);
     });
+  }
+
+  onProgramExit(listener: Parameters<typeof onProgramExit>[0]): void {
+    void this.child.ended.then(onProgramExit(listener));
   }
 
   close(): void {

@@ -7,7 +7,8 @@
  * Not guaranteed: that the name of a new file survives a power loss; directories are not synced.
  */
 import { randomBytes } from 'node:crypto';
-import { ftruncate } from 'node:fs';
+import { ftruncate, mkdirSync, writeFileSync } from 'node:fs';
+import { dirname } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { errnoOf } from '../records/errors.ts';
@@ -101,3 +102,9 @@ export const appendLines = (path: string, header: string, lines: string): Promis
       throw error;
     }
   });
+
+/** Writes a whole file without syncing it, and creates its directories. */
+export const writeWithParents = (path: string, bytes: Uint8Array): void => {
+  mkdirSync(dirname(path), { recursive: true });
+  writeFileSync(path, bytes);
+};

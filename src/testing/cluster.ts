@@ -40,6 +40,7 @@ const simulatedHost = (world: SimulatedWorld, master: SimulatedMaster): MemberHo
     },
     write: async (path, bytes) => master.files.write(path, bytes),
   },
+  writeFile: (path, bytes) => master.files.write(path, bytes),
   toAgent: inOrder((action) => master.soon('line of the client', action)),
   toMember: inOrder(
     (action) =>

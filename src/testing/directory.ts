@@ -14,6 +14,7 @@ import {
   type TestCluster,
   type TestMember,
 } from './members.ts';
+import { writeWithParents } from '../fs/user-files.ts';
 
 const ENDING_MS_MAX = 60_000;
 
@@ -44,6 +45,7 @@ export const startInDirectory = async (
     const host: MemberHost = {
       clock,
       files: { read: readFile, write: writeFile },
+      writeFile: writeWithParents,
       toAgent: (action) => void setImmediate(action),
       toMember: (action) => void setImmediate(action),
       ports: (pool) =>

@@ -70,6 +70,7 @@ export const optionsOf = (options: ClusterOptions, rank: number): MasterOptions 
 export interface MemberHost {
   readonly clock: Clock;
   readonly files: ItemFiles;
+  readonly writeFile: AgentWorld['writeFile'];
   readonly toAgent: Deliver;
   readonly toMember: Deliver;
   readonly ports: (pool: WorkerPool) => Promise<MasterPorts>;
@@ -86,7 +87,8 @@ export const enterCluster = (
   const run = (pool: WorkerPool, control: MasterControl): Promise<MasterOutcome> =>
     host.run(async () => runMaster(options, await host.ports(pool), control));
   const never = new AbortController().signal;
-  const world = { clock: host.clock, version: 'testing', pid: 1, workers: options.workers, run };
+  const { clock, writeFile } = host;
+  const world = { clock, writeFile, version: 'testing', pid: 1, workers: options.workers, run };
   const channel = new DirectChannel(host, { ...world, leave: never, now: never });
   return { channel, entered: Cluster.enter(channel, host.files, member) };
 };

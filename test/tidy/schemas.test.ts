@@ -10,7 +10,7 @@ import { projectRoot } from './files.ts';
 /** Change a digest only after reading the schema's diff: a published field is a promise. */
 const PUBLISHED: Readonly<Record<string, string>> = {
   'agent-message': 'f52985b64fb271a1177d742e4f12c9f39b3484fd29ed12f763e8567f1e699446',
-  'agent-request': '9dff68017fb13bf811f4daa9080443ba22ebc605516355c90159511010d46a14',
+  'agent-request': 'e8b61c2f90b7b3d035cbb2d43ab101ab4e3b3e30429dc90c74500a581fd310f3',
   report: 'b817ef23fe0539ca4b0d796f6c65d262ec737a61b8c62b1c65e7b9c69325bf1d',
   result: '8f196ceb93f6c55c21d5f955257a50a33ca6ad17f53ba7720e04d659d1abe661',
   status: 'a890f5ad514ed86535df03b57c2c5e34d78228349710890affb11e9511084674',

@@ -10,6 +10,7 @@
  */
 import { randomBytes } from 'node:crypto';
 import { availableParallelism } from 'node:os';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { Agent } from '../../agent/agent.ts';
 import { AGENT_LINE_BYTES_MAX, type AgentMessage } from '../../agent/messages.ts';
 import { FlockstepError, type ErrorCode } from '../../records/errors.ts';
@@ -21,7 +22,7 @@ import { silentLog } from '../../ports/log.ts';
 import { runMaster } from '../../master/master.ts';
 import { placementOf } from '../../site/launcher.ts';
 import { Notes } from '../run/notes.ts';
-import { errorLine, printJson, printMessage, printWarning } from '../output.ts';
+import { DATA, errorLine, printJson, printMessage, printWarning } from '../output.ts';
 import type { Parsed } from '../flags/parse.ts';
 import { settingsOf, type Settings } from '../run/settings.ts';
 import { guardEventLoop, silenceMsOf } from '../guard.ts';
@@ -30,12 +31,16 @@ import { LineSplitter } from '../../words/lines.ts';
 import { workingDirectory } from '../../fs/process/raw-bytes.ts';
 import { version } from '../version.ts';
 import { hostOptions } from '../run/run.ts';
+import { writeWithParents } from '../../fs/user-files.ts';
 
 /** Above this much unread output, input is paused. Above the second limit, events are dropped. */
 const BACKLOG_BYTES_MAX = 1024 * 1024;
 const EVENT_BACKLOG_BYTES_MAX = 64 * 1024;
 /** Added to the shutdown grace once the program is gone. */
 const GONE_MARGIN_MS = 10_000;
+const PARENT_POLL_MS = 500;
+/** A dying process closes its pipes one by one, and its children get another parent after that. */
+const DYING_MS = 500;
 
 const INFORMATIONAL: ReadonlySet<AgentMessage['type']> = new Set(['progress', 'notice', 'waiting']);
 
@@ -64,8 +69,30 @@ class Output {
   }
 }
 
+/** Notices the death of the program. A child that it has forked may keep the pipes open. */
+class Program {
+  private parent: number | null = null;
+
+  /** Call this at the first line: a program such as setsid, which only starts the agent, is gone by then. */
+  watch(onDeath: () => void): void {
+    this.parent = process.ppid;
+    setInterval(() => {
+      if (process.ppid !== this.parent) onDeath();
+    }, PARENT_POLL_MS).unref();
+  }
+
+  /** A program that only closes the agent's input still reads. The parent may be a wrapper that lives on. */
+  async hasDied(): Promise<boolean> {
+    await sleep(DYING_MS);
+    if (process.ppid !== this.parent) return true;
+    const probe: AgentMessage = { type: 'stopping', why: 'the client is gone' };
+    await Promise.race([printJson(probe).catch(() => undefined), sleep(DYING_MS)]);
+    return DATA.stdout.isClosed;
+  }
+}
+
 /** Feeds input lines to the agent, with backpressure. */
-const readLines = (agent: Agent, output: Output, gone: () => void): void => {
+const readLines = (agent: Agent, output: Output, program: Program, gone: () => void): void => {
   const { stdin } = process;
   const lines = new LineSplitter((line) => agent.receive(line), AGENT_LINE_BYTES_MAX);
   const resume = (): void => {
@@ -77,6 +104,7 @@ const readLines = (agent: Agent, output: Output, gone: () => void): void => {
     lines.push(chunk);
     if (!agent.hasRoom || output.isBehind) stdin.pause();
   });
+  stdin.once('data', () => program.watch(gone));
   for (const event of ['end', 'error', 'close'] as const) stdin.once(event, gone);
   process.stdout.on('error', gone);
   output.onFailure = gone;
@@ -108,6 +136,7 @@ export const agent = async (parsed: Parsed): Promise<number> => {
   const startedMs = performance.now();
   const stop = stopRequests(null);
   const output = new Output();
+  const program = new Program();
   const log = {
     ...silentLog,
     warn: ({ isAboutOption }: Record<string, unknown>, message: string): void => {
@@ -131,6 +160,8 @@ export const agent = async (parsed: Parsed): Promise<number> => {
       if (code === 'E_INTERRUPTED') return;
       void printMessage(`${errorLine(new FlockstepError(code as ErrorCode, text), 'agent')}\n`);
     },
+    writeFile: writeWithParents,
+    hasClientDied: () => program.hasDied(),
     run: openAndRun(settings, log),
     leave: stop.drain,
     now: stop.now,
@@ -139,7 +170,7 @@ export const agent = async (parsed: Parsed): Promise<number> => {
   });
   const guard = guardEventLoop(silenceMsOf(settings.master.memberTtlMs), 'this master is stuck');
   let bound: NodeJS.Timeout | null = null;
-  readLines(subject, output, () => {
+  readLines(subject, output, program, () => {
     bound ??= setTimeout(() => process.exit(70), settings.master.shutdownGraceMs + GONE_MARGIN_MS);
     subject.clientGone();
   });
