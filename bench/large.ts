@@ -51,7 +51,8 @@ const measure = async (cwd: string, name: string, words: readonly string[]): Pro
 
 const measureCommands = async (cwd: string, state: string, item: number): Promise<Cost[]> => [
   await measure(cwd, `${state}: \`status\``, ['status']),
-  await measure(cwd, `${state}: \`why\``, ['why']),
+  // `why` does not wait for the child that reads the job, so GNU time would not count that one.
+  await measure(cwd, `${state}: \`why\``, ['why', `--parent=${process.pid}`]),
   await measure(cwd, `${state}: \`cancel\``, ['cancel', `${item}`]),
   await measure(cwd, `${state}: \`add\``, ['add', ':::', state]),
   await measure(cwd, `${state}: \`results --done\``, ['results', '--done']),

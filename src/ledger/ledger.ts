@@ -49,6 +49,8 @@ import { LOCK_TIMEOUT_MS } from './shard/lock.ts';
 
 export type { AttemptResult, Lease, Moved };
 
+const LARGE_ITEMS = 100_000;
+
 export class Ledger {
   readonly counters: LedgerCounters = freshCounters();
   readonly #options: LedgerOptions;
@@ -269,7 +271,12 @@ export class Ledger {
 
   /** Compacts the logs of this master's own shards. */
   compact(isImporting = false): void {
-    if (this.#end === null) for (const log of this.owners.own) log.compact(isImporting);
+    if (this.#end !== null) return;
+    const { own } = this.owners;
+    // A snapshot takes several times its size in memory, so large shards take turns, the oldest first.
+    for (const log of own.toSorted((a, b) => a.state.rolled - b.state.rolled))
+      if (log.state.items.size * own.length < LARGE_ITEMS || !own.some((each) => each.isCompacting))
+        log.compact(isImporting);
   }
 
   /** True if no request of this master is queued or being written. */

@@ -1,25 +1,47 @@
 import { HashIndex } from './hash-index.ts';
 
-/** A set of identity digests, of which the first eight bytes count. */
+/** An index costs about as much to build as so many passes over the digests. */
+const PASSES_MAX = 32;
+
+/** A set of identity digests, of which the first eight bytes count. It is filled first, and then asked. */
 export class DigestSet {
-  /** The first four bytes are the hash in the index, and the next four are in `rests`. */
-  private readonly index = new HashIndex();
+  private readonly starts: Int32Array;
   private readonly rests: Int32Array;
   private count = 0;
+  private passes = 0;
+  private index: HashIndex | null = null;
 
   constructor(capacity: number) {
+    this.starts = new Int32Array(capacity);
     this.rests = new Int32Array(capacity);
-    this.index.reserve(capacity);
   }
 
   add(view: DataView, at: number): void {
-    if (this.has(view, at)) return;
-    this.rests[this.count] = view.getInt32(at + 4);
-    this.index.add(view.getInt32(at), this.count++);
+    this.starts[this.count] = view.getInt32(at);
+    this.rests[this.count++] = view.getInt32(at + 4);
   }
 
-  has(view: DataView, at: number): boolean {
-    const rest = view.getInt32(at + 4);
-    return this.index.find(view.getInt32(at), (row) => this.rests[row] === rest) >= 0;
+  has(digest: Buffer): boolean {
+    const [start, rest] = [digest.readInt32BE(0), digest.readInt32BE(4)];
+    if (++this.passes > PASSES_MAX) return this.isIn((this.index ??= this.indexed()), start, rest);
+    const starts = this.starts.subarray(0, this.count);
+    for (let row = starts.indexOf(start); row >= 0; row = starts.indexOf(start, row + 1))
+      if (this.rests[row] === rest) return true;
+    return false;
+  }
+
+  private isIn(index: HashIndex, start: number, rest: number): boolean {
+    return index.find(start, (row) => this.rests[row] === rest) >= 0;
+  }
+
+  /** Skips repetitions, because the many items without an identity would slow every search. */
+  private indexed(): HashIndex {
+    const index = new HashIndex();
+    index.reserve(this.count);
+    for (let row = 0; row < this.count; row++) {
+      const start = this.starts[row] as number;
+      if (!this.isIn(index, start, this.rests[row] as number)) index.add(start, row);
+    }
+    return index;
   }
 }

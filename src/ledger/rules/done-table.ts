@@ -138,6 +138,15 @@ export class DoneTable {
     return this.findKey(keyView(item), 0);
   }
 
+  /** Makes room for this many items in all. */
+  reserve(count: number): void {
+    this.index.reserve(count);
+  }
+
+  hasHash(hash: number): boolean {
+    return this.index.find(hash) >= 0;
+  }
+
   findKey(key: DataView, at: number): number {
     const { rows } = this;
     if (rows.count === 0) return -1;

@@ -35,22 +35,21 @@ export const isSameKey = (one: DataView, at: number, other: DataView, otherAt: n
 
 /** Open addressing with linear probing, at most 3/4 full. Several rows may have the same hash. */
 export class HashIndex {
-  /** For each slot, 1 + a row number, or 0. */
-  private rows = new Int32Array(SLOTS_MIN);
-  private hashes = new Int32Array(SLOTS_MIN);
+  /** Each slot is 1 + a row number or 0, and then the row's hash. One access to memory reads both. */
+  private slots = new Int32Array(2 * SLOTS_MIN);
   private count = 0;
 
   get bytes(): number {
-    return this.rows.byteLength + this.hashes.byteLength;
+    return this.slots.byteLength;
   }
 
   /** The first row with this hash that passes the test, or -1. */
-  find(hash: number, test: (row: number) => boolean): number {
-    const { rows, hashes } = this;
-    const mask = rows.length - 1;
-    for (let slot = hash & mask; ; slot = (slot + 1) & mask) {
-      const row = (rows[slot] as number) - 1;
-      if (row < 0 || (hashes[slot] === hash && test(row))) return row;
+  find(hash: number, test?: (row: number) => boolean): number {
+    const { slots } = this;
+    const mask = slots.length - 1;
+    for (let at = (hash << 1) & mask; ; at = (at + 2) & mask) {
+      const row = (slots[at] as number) - 1;
+      if (row < 0 || (slots[at + 1] === hash && test?.(row) !== false)) return row;
     }
   }
 
@@ -62,38 +61,39 @@ export class HashIndex {
 
   /** The row must have been added with this hash. */
   delete(hash: number, row: number): void {
-    const { rows, hashes } = this;
-    const mask = rows.length - 1;
-    let free = hash & mask;
-    while (rows[free] !== row + 1) free = (free + 1) & mask;
+    const { slots } = this;
+    const mask = slots.length - 1;
+    let free = (hash << 1) & mask;
+    while (slots[free] !== row + 1 || slots[free + 1] !== hash) free = (free + 2) & mask;
     // A search stops at a free slot, so each later row that had to pass this slot moves up.
-    for (let slot = (free + 1) & mask; rows[slot] !== 0; slot = (slot + 1) & mask) {
-      if (((slot - (hashes[slot] as number)) & mask) < ((slot - free) & mask)) continue;
-      rows[free] = rows[slot] as number;
-      hashes[free] = hashes[slot] as number;
-      free = slot;
+    for (let at = (free + 2) & mask; slots[at] !== 0; at = (at + 2) & mask) {
+      if (((at - ((slots[at + 1] as number) << 1)) & mask) < ((at - free) & mask)) continue;
+      slots[free] = slots[at] as number;
+      slots[free + 1] = slots[at + 1] as number;
+      free = at;
     }
-    rows[free] = 0;
+    slots[free] = 0;
     this.count -= 1;
   }
 
   /** Makes room for `count` rows in all. */
   reserve(count: number): void {
-    const { rows, hashes } = this;
-    if (4 * count <= 3 * rows.length) return;
-    const slots = 2 ** Math.ceil(Math.log2((4 * count) / 3));
-    this.rows = new Int32Array(slots);
-    this.hashes = new Int32Array(slots);
-    for (let slot = 0; slot < rows.length; slot++)
-      if (rows[slot] !== 0) this.put(hashes[slot] as number, (rows[slot] as number) - 1);
+    if (8 * count > 3 * this.slots.length) this.grow(2 ** Math.ceil(Math.log2((8 * count) / 3)));
+  }
+
+  private grow(length: number): void {
+    const { slots } = this;
+    this.slots = new Int32Array(length);
+    for (let at = 0; at < slots.length; at += 2)
+      if (slots[at] !== 0) this.put(slots[at + 1] as number, (slots[at] as number) - 1);
   }
 
   private put(hash: number, row: number): void {
-    const { rows, hashes } = this;
-    const mask = rows.length - 1;
-    let slot = hash & mask;
-    while (rows[slot] !== 0) slot = (slot + 1) & mask;
-    rows[slot] = row + 1;
-    hashes[slot] = hash;
+    const { slots } = this;
+    const mask = slots.length - 1;
+    let at = (hash << 1) & mask;
+    while (slots[at] !== 0) at = (at + 2) & mask;
+    slots[at] = row + 1;
+    slots[at + 1] = hash;
   }
 }

@@ -13,7 +13,7 @@ import type { ItemState } from '../../records/items/item.ts';
 import type { DoneRows } from '../../records/legacy/snapshot-rows.ts';
 import type { DigestSet } from './digest-set.ts';
 import { DoneTable, RECORD_BYTES, STORED_ROW_BYTES } from './done-table.ts';
-import { KEY_BYTES, keyView, viewOf } from './hash-index.ts';
+import { HashIndex, hashOfKey, KEY_BYTES, keyView, viewOf } from './hash-index.ts';
 import { IdentityIndex } from './identity-index.ts';
 import { ANY_PHASE, FLAG, type Pack, type PackedState } from './pack.ts';
 import { PackedTable, type Group, type RowTest } from './packed-table.ts';
@@ -70,13 +70,16 @@ export class ItemTable {
   readonly leased = new Set<string>();
   readonly committing = new Set<string>();
   private readonly held = new Map<string, ItemState>();
-  /** How many held keys begin with each four bytes, so that few rows of a file need their key as text. */
-  private readonly heldStarts = new Map<number, number>();
+  /** The hashes of the held keys, each as row 0, so that few rows of a file need their key as text. */
+  private readonly heldHashes = new HashIndex();
   /** The number of held and packed items that also have a done row, because they are run again. */
   private again = 0;
   /** Built on first use, because only a scan of files needs it. */
   private identities: IdentityIndex | null = null;
   private changes: Changes | null = null;
+
+  private readonly isHeldOrDone = (hash: number): boolean =>
+    this.heldHashes.find(hash) >= 0 || this.done.hasHash(hash);
 
   /** `shards` is the number of tables that share the job's memory. */
   constructor(shards = 1) {
@@ -223,13 +226,13 @@ export class ItemTable {
     if (phase === 'done') return this.setDone(item, state);
     this.held.set(item, state);
     this[phase].add(item);
-    this.countHeld(keyView(item).getInt32(0), 1);
+    this.heldHashes.add(hashOfKey(keyView(item), 0), 0);
     this.identities?.replace(item, undefined, state);
   }
 
   /** Like `set` for each item of a pack from a file. */
   restorePack(pack: Pack): void {
-    this.packed.restore(pack, (key, at) => this.makeWay(key, at, false));
+    this.packed.restore(pack, this.isHeldOrDone, (key, at) => this.makeWay(key, at, false));
   }
 
   /** Like `set` for each of these whole rows from a file. */
@@ -257,20 +260,15 @@ export class ItemTable {
   }
 
   private deleteHeld(key: DataView, at: number): boolean {
-    if (!this.heldStarts.has(key.getInt32(at))) return false;
+    const hash = hashOfKey(key, at);
+    if (this.heldHashes.find(hash) < 0) return false;
     const item = Buffer.from(key.buffer, key.byteOffset + at, KEY_BYTES).toString('hex');
     const state = this.held.get(item);
     if (state === undefined) return false;
     for (const index of [this.held, this.leased, this.committing]) index.delete(item);
-    this.countHeld(key.getInt32(at), -1);
+    this.heldHashes.delete(hash, 0);
     this.identities?.replace(item, state, undefined);
     return true;
-  }
-
-  private countHeld(start: number, change: 1 | -1): void {
-    const count = (this.heldStarts.get(start) ?? 0) + change;
-    if (count === 0) this.heldStarts.delete(start);
-    else this.heldStarts.set(start, count);
   }
 
   private setDone(item: string, state: ItemState): void {

@@ -34,6 +34,9 @@ export type Group = keyof typeof GROUP_FLAGS;
 
 export type RowTest = (pack: Pack, row: number) => boolean;
 
+const hashes = new Int32Array(PACK_ROWS);
+const found = new Int32Array(PACK_ROWS);
+
 export class PackedTable {
   readonly counts: Record<Group, number> = { pending: 0, failed: 0, withdrawn: 0, setAside: 0 };
   /** The pending items of the selection whose last failure asked for a wait. */
@@ -150,23 +153,43 @@ export class PackedTable {
     this.queue = null;
   }
 
+  /** Makes room for this many items in all. */
+  reserve(count: number): void {
+    this.byKey.reserve(count);
+  }
+
   /** The item must have no row. */
   add(item: string, state: PackedState): void {
     if (this.growing === null) this.packs.push((this.growing = new Pack()));
     const pack = this.growing;
-    this.enter(pack, pack.add(item, state));
+    const row = pack.add(item, state);
+    this.enter(pack, this.end - 1, hashOfKey(pack.view, row * ROW_BYTES));
     if (pack.count === PACK_ROWS) this.endGrowing();
   }
 
-  /** Appends a pack from a file. `makeWay` must remove the item of a row from where it was. */
-  restore(pack: Pack, makeWay: (key: DataView, at: number) => void): void {
+  /**
+   * Appends a pack from a file. `makeWay` must remove the item of a row from where it was. It is called
+   * only if the hash of the key is known here or `isElsewhere`.
+   */
+  restore(
+    pack: Pack,
+    isElsewhere: (hash: number) => boolean,
+    makeWay: (key: DataView, at: number) => void,
+  ): void {
+    const { byKey } = this;
+    const { view, count } = pack;
     this.endGrowing();
-    this.packs.push(pack);
+    const first = this.end;
+    // Short loops of their own let the processor wait for several slots of the index at once.
+    for (let row = 0; row < count; row++) hashes[row] = hashOfKey(view, row * ROW_BYTES);
+    for (let row = 0; row < count; row++) found[row] = byKey.find(hashes[row] as number);
     // The pack counts as growing, so that it is not freed if it names an item twice.
-    this.growing = pack;
-    for (let row = 0; row < pack.count; row++) {
-      makeWay(pack.view, row * ROW_BYTES);
-      this.enter(pack, row);
+    this.packs.push((this.growing = pack));
+    for (let row = 0; row < count; row++) {
+      const hash = hashes[row] as number;
+      const isHere = found[row] !== -1 || byKey.find(hash) >= 0;
+      if (isHere || isElsewhere(hash)) makeWay(view, row * ROW_BYTES);
+      this.enter(pack, first + row, hash);
     }
     this.growing = null;
   }
@@ -195,14 +218,16 @@ export class PackedTable {
       .flatMap((pack, index) => pack?.capture(index === 0 ? first % PACK_ROWS : 0) ?? []);
   }
 
-  /** Counts and indexes a row of the last pack. */
-  private enter(pack: Pack, row: number): void {
-    const entry = (this.packs.length - 1) * PACK_ROWS + row;
+  /** Counts and indexes a new row. */
+  private enter(pack: Pack, entry: number, hash: number): void {
+    const row = entry % PACK_ROWS;
     const flags = pack.flags(row);
     const group = this.groupOf(pack, row);
     pack.used += 1;
-    this.counts[group] += 1;
-    this.byKey.add(hashOfKey(pack.view, row * ROW_BYTES), entry);
+    // Access by a computed name is slow, and nearly all rows are pending.
+    if (group === 'pending') this.counts.pending += 1;
+    else this.counts[group] += 1;
+    this.byKey.add(hash, entry);
     if ((flags & FLAG.input) !== 0) this.byIdentity?.add(pack.identityHash(row), entry);
     if (group !== 'pending') return;
     this.queue?.add(entry);
@@ -232,7 +257,11 @@ export class PackedTable {
   }
 
   private each(flags: number, visit: (pack: Pack, row: number, entry: number) => void): void {
-    for (const entry of this.where(flags)) visit(this.packOf(entry), entry % PACK_ROWS, entry);
+    this.packs.forEach((pack, index) => {
+      if (pack === undefined) return;
+      for (let row = 0; row < pack.count; row++)
+        if ((pack.flags(row) & flags) !== 0) visit(pack, row, index * PACK_ROWS + row);
+    });
   }
 
   private groupOf(pack: Pack, row: number): Group {

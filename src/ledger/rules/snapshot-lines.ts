@@ -111,6 +111,8 @@ export function* parseLines(body: Buffer): Generator<void, ParsedLines | string>
 
 /** Sets the items in steps. Done rows go first, because the other lines override them. */
 export function* applyLines(table: ItemTable, lines: ParsedLines): Generator<void, void> {
+  table.done.reserve(lines.doneRows);
+  table.packed.reserve(lines.packs.reduce((sum, { count }) => sum + count, 0));
   for (const rows of lines.done) yield table.restoreDone(rows);
   for (const [item, state] of lines.items) yield table.set(item, state);
   for (const pack of lines.packs) yield table.restorePack(pack);

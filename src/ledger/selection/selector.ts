@@ -15,7 +15,6 @@ import { identityOf, inputOf, type SizeAndTime } from '../../records/items/item-
 import { nameDigest, twinKey } from '../../records/items/item-key.ts';
 import type { ItemState } from '../../records/items/item.ts';
 import { DigestSet } from '../rules/digest-set.ts';
-import { viewOf } from '../rules/hash-index.ts';
 import { shardOf, type ShardState } from '../rules/ledger.ts';
 import type { HeldCancel, NewItem, Outcome, Request } from '../rules/requests.ts';
 import { chunksOf, isNewItem } from '../rules/new-items.ts';
@@ -199,7 +198,7 @@ export class Selector {
     const rows = this.states.reduce((sum, { items }) => sum + items.notDone + items.done.count, 0);
     const known = new DigestSet(rows);
     for (const { items } of this.states) items.collectIdentities(known, selection);
-    return (identity) => known.has(viewOf(nameDigest(identity)), 0);
+    return (identity) => known.has(nameDigest(identity));
   }
 
   /** See `KnownFiles.versionsOf`. */

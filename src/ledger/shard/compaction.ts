@@ -47,6 +47,11 @@ export class Compaction {
     else this.#bytes += bytes;
   }
 
+  /** Whether a snapshot is requested or being written, or a segment is being retired. */
+  get isBusy(): boolean {
+    return this.#wantsRoll || this.#working !== null;
+  }
+
   /** Whether the next transaction that this master writes should end its segment. */
   get wantsRoll(): boolean {
     return this.#wantsRoll && this.#context.ended() === null;

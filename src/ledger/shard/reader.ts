@@ -85,10 +85,12 @@ export class ShardReader {
   async #readSummaries(): Promise<void> {
     const { summariesUntil = 0 } = this.#context;
     if (summariesUntil <= this.state.number) return;
+    const pace = this.snapshots.pacer();
     for (const stretch of listSummaries(this.#context, this.state.shard)) {
       if (stretch.number > summariesUntil) continue;
       if (stretch.since > this.state.number) await this.readListed(stretch.since);
       if (stretch.since === this.state.number) applySummary(this.#context, this.state, stretch);
+      await pace();
     }
   }
 

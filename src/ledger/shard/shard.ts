@@ -117,6 +117,10 @@ export class ShardLog {
     this.#compaction.retire();
   }
 
+  get isCompacting(): boolean {
+    return this.#compaction.isBusy;
+  }
+
   async compacted(): Promise<void> {
     await Promise.all([this.#compaction.settled(), this.#summaries.settled()]);
   }

@@ -130,7 +130,7 @@ export class Snapshots {
     const { ports, epoch } = this.#context;
     const { directory } = ports;
     const shard = this.#shard;
-    const pace = this.#pacer();
+    const pace = this.pacer();
     for (const name of (await this.list()) ?? []) {
       const start = segmentStart(name);
       if (start === 0 || start > number) continue;
@@ -156,7 +156,8 @@ export class Snapshots {
     }
   }
 
-  #pacer(): () => Promise<void> {
+  /** Returns a function that yields to timers whenever a slice of time is over. */
+  pacer(): () => Promise<void> {
     const { clock } = this.#context.ports;
     let sliceEnd = clock.now() + SLICE_MS;
     return async () => {
@@ -167,7 +168,7 @@ export class Snapshots {
   }
 
   async #inSlices<T>(steps: Generator<void, T>): Promise<T> {
-    const pace = this.#pacer();
+    const pace = this.pacer();
     for (;;) {
       const step = steps.next();
       if (step.done === true) return step.value;

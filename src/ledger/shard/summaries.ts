@@ -25,7 +25,7 @@ import {
 import type { LedgerContext, ReaderContext } from '../types.ts';
 
 /** The last stretches of all shards together, which a reader replays in a few tenths of a second. */
-const STRETCHES_BYTES = 3 * 1024 * 1024;
+const STRETCHES_BYTES = 2 * 1024 * 1024;
 /** With many shards, shorter stretches would make too many files. */
 const STRETCH_BYTES_MIN = 128 * 1024;
 /** Opening a transaction costs about as much as replaying so many bytes. */
