@@ -4,6 +4,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { shellWords } from '../../src/words/words.ts';
+import { isLong } from '../support/long.ts';
 import { missingSlurm } from './slurm-cluster.ts';
 import { Site, until } from './slurm-site.ts';
 import { buildWheel, installCommand, whyNoWheel } from './wheel-helpers.ts';
@@ -56,6 +57,7 @@ test(
       [0, 1, 2, 3, 4, 5, 10],
     );
 
+    if (!isLong) return;
     const stopped = site.run(`touch hold; ${sweep} 7 collect`, 1);
     await until('the new call', () => site.witnessed('begun').length > begun.length);
     await site.run('flockstep stop --now');
