@@ -5,17 +5,33 @@
  */
 import type { RealDirectory } from '../fs/directory.ts';
 import { findJob } from '../job/open.ts';
-import { followLink } from '../job/step-record.ts';
-import type { StoredSubmission } from './submission.ts';
+import { followLink, type StepRecord } from '../job/step-record.ts';
+import type { Submission } from '../records/record-kinds.ts';
+import type { BatchSystem } from './batch-system.ts';
+import type { TicketLog } from './tickets.ts';
 
 /** The ids of the batch jobs that must end first. Null if an earlier step goes on without any. */
-export type Awaited = readonly string[] | null;
+export type AwaitedJobs = readonly string[] | null;
+
+/** A submission, as far as the order of steps depends on it. */
+interface SubmittedStep {
+  readonly directory: RealDirectory;
+  readonly record: Submission;
+  readonly system: BatchSystem;
+  readonly tickets: TicketLog;
+  readonly isClosed: boolean;
+  step(): Promise<StepRecord | null>;
+  awaited(): Promise<AwaitedJobs>;
+  isPaused(): Promise<boolean>;
+  isOwedNodes(): Promise<boolean>;
+  isOvertaken(): Promise<boolean>;
+}
 
 const awaitedIn = async (
   directory: RealDirectory,
-  earlier: StoredSubmission | null,
-  { record }: StoredSubmission,
-): Promise<Awaited> => {
+  earlier: SubmittedStep | null,
+  { record }: SubmittedStep,
+): Promise<AwaitedJobs> => {
   if (earlier?.isClosed === false) {
     if (await earlier.isPaused()) return null;
     const jobs = await earlier.system.queue(earlier.record);
@@ -33,9 +49,9 @@ const awaitedIn = async (
 
 /** Throws E_BATCH. A job that is gone is not awaited: the step's master reports it. */
 export const awaitedBy = async (
-  submission: StoredSubmission,
-  open: (directory: RealDirectory) => Promise<StoredSubmission | null>,
-): Promise<Awaited> => {
+  submission: SubmittedStep,
+  open: (directory: RealDirectory) => Promise<SubmittedStep | null>,
+): Promise<AwaitedJobs> => {
   const ids: string[] = [];
   for (const link of (await submission.step())?.from ?? []) {
     const directory = followLink(submission.directory, link);

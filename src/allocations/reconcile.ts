@@ -24,7 +24,7 @@ import {
   type Tickets,
 } from './rules/queue-plan.ts';
 import type { TicketLog } from './tickets.ts';
-import type { Awaited } from './earlier-steps.ts';
+import type { AwaitedJobs } from './earlier-steps.ts';
 
 export type Nodes = Pick<Wanted, 'nodes' | 'options'>;
 
@@ -45,7 +45,7 @@ export interface Reconcilable {
   wanted(): Promise<Nodes | null>;
   isPaused(): Promise<boolean>;
   /** Default: it waits for no earlier step. */
-  awaited?(): Promise<Awaited>;
+  awaited?(): Promise<AwaitedJobs>;
   /** Keeps the cause for readers who find no batch job. */
   noteRefusal?(ticket: number, text: string): Promise<void>;
 }
@@ -98,7 +98,7 @@ class Reconciler implements Progress {
   private emptySinceMs: number | null = null;
   private count = 0;
   /** Asked once for each look at the queue. */
-  private awaited: Awaited | undefined;
+  private awaited: AwaitedJobs | undefined;
   /** The error of the last submission that may have arrived. */
   private unanswered: FlockstepError | null = null;
   private lost = 0;

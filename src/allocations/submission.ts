@@ -45,7 +45,7 @@ import { TicketLog } from './tickets.ts';
 import { listedPosition, readLogEnd } from '../steering/log.ts';
 import { markName, type Mark, type Start } from './rules/replacement.ts';
 import { systemNamed } from './systems/known.ts';
-import { awaitedBy, type Awaited } from './earlier-steps.ts';
+import { awaitedBy, type AwaitedJobs } from './earlier-steps.ts';
 import { readStepIn, type StepRecord } from '../job/step-record.ts';
 
 const systemOf = ({ system: name }: Submission): BatchSystem => {
@@ -246,7 +246,7 @@ export class StoredSubmission implements Reconcilable {
     return readStepIn(this.directory, this.path('step'));
   }
 
-  awaited(): Promise<Awaited> {
+  awaited(): Promise<AwaitedJobs> {
     return awaitedBy(this, (directory) => StoredSubmission.open(directory));
   }
 

@@ -49,12 +49,26 @@ const kindInQueue = async (submission: StoredSubmission): Promise<Activity['kind
   return 'ended';
 };
 
+/** By coordination directory. A job at rest is polled for hours, and its state may take the whole ledger. */
+const resting = new Map<string, { readonly position: string; readonly state: JobState }>();
+
+const stateAt = async (job: JobReader, position: string): Promise<JobState> => {
+  const known = resting.get(job.directory.root);
+  if (known?.position === position) return known.state;
+  const state = await readState(job.afresh());
+  const haveLeft = state.masters.every(
+    ({ lifecycle }) => lifecycle === 'left' || lifecycle === 'failed',
+  );
+  if (haveLeft && !state.isIncomplete) resting.set(job.directory.root, { position, state });
+  return state;
+};
+
 export const readActivity = async (directory: RealDirectory): Promise<Activity> => {
   const submission = await StoredSubmission.open(directory);
   const job = await findJob(directory);
   const request = (await job?.requests())?.lastOnItems ?? 0;
   const position = `${job?.view.digest ?? 0} ${request} ${submission?.record.digest ?? 0}`;
-  const state = job === null ? null : await readState(job);
+  const state = job === null ? null : await stateAt(job, position);
   const isCurrent = submission === null || !(await isAhead(submission, job));
   const found = { job, state, submission, position, isCurrent };
   if (state?.phase === 'running') {

@@ -246,7 +246,7 @@ export class EarlierResults {
       problems.push(
         problem(
           'failed',
-          `${name} has lost files of ${plural(lost.length, 'result')} (--rerun all makes them again): ${namesText(lost)}`,
+          `${name} has lost files of ${namesText(lost)} (--rerun all makes them again)`,
         ),
       );
     if (failed.length > 0)

@@ -12,6 +12,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { isLong } from '../../support/long.ts';
 import type { Cluster } from './cluster.ts';
 import { User } from './user.ts';
+import { pipelineWithKilledNode, steeredPipeline } from './pipeline.ts';
 
 const NODES = isLong ? 2 : 1;
 const ITEMS = 4 * NODES;
@@ -68,9 +69,7 @@ const controllerDown = async (user: User): Promise<void> => {
   assert.ok((await user.witnessed('starts')).length >= 2);
 };
 
-const killedNode = async (user: User): Promise<void> => {
-  await user.run('touch hold');
-  await user.submit(`--nodes ${NODES} --time 20m ${isLong ? '' : '--member-ttl 20'}`);
+const loseNode = async (user: User): Promise<void> => {
   await user.untilWitnessed('begun', NODES);
   const { node } = (await user.witnessed('begun'))[0] ?? assert.fail();
   await user.cluster.kill(node);
@@ -78,6 +77,12 @@ const killedNode = async (user: User): Promise<void> => {
   await sleep(NODE_DOWN_MS);
   await user.cluster.start(node);
   await user.untilWitnessed('starts', NODES + 1);
+};
+
+const killedNode = async (user: User): Promise<void> => {
+  await user.run('touch hold');
+  await user.submit(`--nodes ${NODES} --time 20m ${isLong ? '' : '--member-ttl 20'}`);
+  await loseNode(user);
   await user.run('rm hold');
   await user.assertDoneOnce(ITEMS);
 };
@@ -139,6 +144,9 @@ const SCENARIOS: Readonly<Record<string, (user: User) => Promise<void>>> = {
   'three rounds of allocations': threeRounds,
   'a pause for longer than the time limit, then resume': longPause,
   'a controller that is down while a master needs its replacement': controllerDown,
+  'a pipeline that is stopped, paused and run without a sample': steeredPipeline,
+  'a pipeline with a node killed in its first step': (user) =>
+    pipelineWithKilledNode(user, NODES, loseNode),
   'a killed node': killedNode,
   'a plain job': plainJob,
   'add after the end': addAfterEnd,

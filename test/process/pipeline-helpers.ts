@@ -1,0 +1,47 @@
+/** A directory in which a test types the lines of a pipeline. */
+import assert from 'node:assert/strict';
+import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import type { TestContext } from 'node:test';
+import { flockstep, makeGround, waitUntil, type Ended, type Running } from './cli-helpers.ts';
+
+export class Shell {
+  readonly path: string;
+  private readonly context: TestContext;
+
+  constructor(context: TestContext) {
+    this.context = context;
+    this.path = makeGround(context, 0).path;
+  }
+
+  /** `line` is split at spaces. `script` is the command, for `sh -c`, and `more` follows it. */
+  start(line: string, script?: string, ...more: string[]): Running {
+    const command = script === undefined ? [] : ['--', 'sh', '-c', script, ...more];
+    return flockstep(this.context, [...line.split(' '), ...command], { cwd: this.path });
+  }
+
+  async expect(status: number, ...words: Parameters<Shell['start']>): Promise<Ended> {
+    const ended = await this.start(...words).ended;
+    assert.equal(ended.status, status, `${words[0]}\n${ended.stdout}${ended.stderr}`);
+    return ended;
+  }
+
+  write(name: string, text = ''): void {
+    mkdirSync(dirname(join(this.path, name)), { recursive: true });
+    writeFileSync(join(this.path, name), text);
+  }
+
+  remove(name: string): void {
+    rmSync(join(this.path, name), { recursive: true, force: true });
+  }
+
+  /** Sorted; none if the file is absent. */
+  lines(name: string): string[] {
+    const path = join(this.path, name);
+    return existsSync(path) ? readFileSync(path, 'utf8').split('\n').slice(0, -1).toSorted() : [];
+  }
+
+  untilLines(name: string, count: number): Promise<void> {
+    return waitUntil(() => this.lines(name).length >= count, `${count} lines in ${name}`);
+  }
+}
