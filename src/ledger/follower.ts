@@ -17,7 +17,7 @@ import { JOB, type Job } from '../records/record-kinds.ts';
 import { readerContext, type LedgerReaderOptions } from './reader.ts';
 import type { ShardState } from './rules/ledger.ts';
 import { lastSelection } from './selection/selections.ts';
-import { ShardFollower, type ItemChange, type ShardPosition } from './shard/follower.ts';
+import { ShardFollower, START, type ItemChange, type ShardPosition } from './shard/follower.ts';
 import type { LedgerPorts } from './types.ts';
 
 /** Plain JSON, which another process can continue from. */
@@ -71,7 +71,10 @@ export class LedgerFollower {
   /** Moves when all changes of a shard have been consumed. Undefined until the job has a ledger. */
   get position(): FollowPosition | undefined {
     if (this.#job === null) return this.#options.from;
-    return { job: this.#job.digest, shards: this.#shards.map(({ position }) => position) };
+    const { digest: job, shards: length } = this.#job;
+    const shards = Array.from({ length }, (_, shard) => this.#options.from?.shards[shard] ?? START);
+    for (const { state, position } of this.#shards) shards[state.shard] = position;
+    return { job, shards };
   }
 
   get epoch(): string | null {
@@ -86,7 +89,7 @@ export class LedgerFollower {
     return this.#isListing;
   }
 
-  /** The shards as of the last poll. */
+  /** The shards that are read, as of the last poll. */
   states(): readonly ShardState[] {
     return this.#shards.map(({ state }) => state);
   }
@@ -105,7 +108,6 @@ export class LedgerFollower {
   }
 
   async *#poll(onRead: (shard: ShardFollower) => void): AsyncGenerator<ItemChange> {
-    const { only } = this.#options;
     const job = await this.#identify();
     if (job === null) return;
     if (this.#job === null) {
@@ -119,7 +121,6 @@ export class LedgerFollower {
       yield* this.#report();
       const { selection, isIncomplete } = await lastSelection(this.#ports.directory, job.epoch);
       for (const shard of this.#shards) {
-        if (only !== undefined && only(job.shards) !== shard.state.shard) continue;
         await shard.read(job.incarnation);
         this.#isListing ||= isIncomplete || shard.state.selection > selection;
         onRead(shard);
@@ -134,17 +135,18 @@ export class LedgerFollower {
   }
 
   #open(job: Job): void {
-    const { from, mentioning, applied, replays = false } = this.#options;
+    const { from, mentioning, applied, only, replays = false } = this.#options;
     const summariesUntil = replays ? 0 : Infinity;
     const context = readerContext(
       { ...job, summariesUntil, ...(applied && { applied }) },
       this.#ports,
     );
     this.#job = job;
-    this.#shards = Array.from(
-      { length: job.shards },
-      (_, shard) =>
-        new ShardFollower(context, shard, { position: from?.shards[shard], mentioning }),
+    const chosen = only
+      ? [only(job.shards)]
+      : Array.from({ length: job.shards }, (_, shard) => shard);
+    this.#shards = chosen.map(
+      (shard) => new ShardFollower(context, shard, { position: from?.shards[shard], mentioning }),
     );
   }
 

@@ -113,8 +113,7 @@ export class ItemFollower {
       await this.job.poll();
       const { status } = this.job;
       await ledger.advance();
-      const shards = ledger.states();
-      const shard = shards[shardOf(item, shards.length)];
+      const [shard] = ledger.states();
       const state = shard?.items.get(item);
       if (shard === undefined || state === undefined) return this.end(1, 'is not in the job');
       const isStopped = !isActive(this.job) || status.epoch !== epoch;

@@ -92,10 +92,10 @@ class Reading {
       let shard: ShardState | undefined;
       this.rows.records.expireTables();
       for await (const change of follower.changes()) {
-        shard ??= follower.states()[index] as ShardState;
+        shard ??= follower.states()[0] as ShardState;
         if (change.kind === 'ended') this.#addEnding(shard, change, mentioning === undefined);
       }
-      shard = follower.states()[index];
+      shard = follower.states()[0];
       if (shard === undefined) break;
       this.ends.push({ segment: shard.segment, number: shard.number, last: shard.last });
       this.isCommitting ||= shard.committing.size > 0;

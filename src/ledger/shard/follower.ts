@@ -15,6 +15,7 @@ import {
   type Ending,
   type EndingsQuery,
 } from '../endings.ts';
+import type { DoneTable } from '../rules/done-table.ts';
 import { emptyShard, type ShardState } from '../rules/ledger.ts';
 import { hasResult, isSelected } from '../rules/selection.ts';
 import type { ReaderContext } from '../types.ts';
@@ -55,7 +56,7 @@ interface Options extends Pick<EndingsQuery, 'mentioning'> {
   readonly position?: ShardPosition | undefined;
 }
 
-const START: ShardPosition = { number: 0, selection: 0, isAllCurrent: true };
+export const START: ShardPosition = { number: 0, selection: 0, isAllCurrent: true };
 
 /** These operations neither end an item nor change one that has ended. */
 const UNREPORTED: ReadonlySet<Operation['kind']> = new Set([
@@ -68,6 +69,33 @@ const UNREPORTED: ReadonlySet<Operation['kind']> = new Set([
 
 export const hasEnded = (state: ItemState | undefined): boolean =>
   state !== undefined && (hasResult(state) || state.phase === 'failed');
+
+/** The items that were reported with a new ending. The number of a row takes less memory than a key. */
+class Reported {
+  readonly #done: DoneTable;
+  readonly #rows = new Set<number>();
+  readonly #keys = new Set<string>();
+
+  constructor(done: DoneTable) {
+    this.#done = done;
+  }
+
+  get hasAllDone(): boolean {
+    return this.#rows.size === this.#done.items;
+  }
+
+  has(item: string, { phase }: ItemState): boolean {
+    return phase === 'done' ? this.#rows.has(this.#done.find(item)) : this.#keys.has(item);
+  }
+
+  /** False if the item is there already. */
+  add(item: string, { phase }: ItemState): boolean {
+    const before = this.#rows.size + this.#keys.size;
+    if (phase === 'done') this.#rows.add(this.#done.find(item));
+    else this.#keys.add(item);
+    return this.#rows.size + this.#keys.size > before;
+  }
+}
 
 export class ShardFollower {
   readonly #context: ReaderContext;
@@ -85,8 +113,6 @@ export class ShardFollower {
    * the position itself was skipped.
    */
   #skipped: { readonly before: ShardState | null } | null = null;
-  /** The number of done items with a new ending. */
-  #reportedDone = 0;
   readonly #mentioning: EndingsQuery['mentioning'];
 
   constructor(
@@ -132,13 +158,10 @@ export class ShardFollower {
   /** Yields at most one change for each item, and then moves the position to what was read. */
   *changes(): Generator<ItemChange, void> {
     if (this.state.number <= this.#position.number) return;
-    const reported = new Set<string>();
-    this.#reportedDone = 0;
+    const reported = new Reported(this.state.items.done);
     for (const ending of this.#newEndings()) {
       const state = this.#endedBy(ending);
-      if (state === undefined || reported.has(ending.item)) continue;
-      reported.add(ending.item);
-      if (state.phase === 'done') this.#reportedDone += 1;
+      if (state === undefined || !reported.add(ending.item, state)) continue;
       yield this.#ended(ending.item, state, ending);
     }
     const others =
@@ -211,25 +234,25 @@ export class ShardFollower {
   }
 
   /** The items that can have changed without a new ending. */
-  *#started(): Generator<readonly [string, ItemState]> {
+  *#started(reported: Reported): Generator<readonly [string, ItemState]> {
     const { items } = this.state;
     if (this.#mentioning !== undefined) return yield* items.failures();
     for (const entry of items.started()) {
       // The done items come last, and decoding them all takes seconds.
-      if (entry[1].phase === 'done' && this.#reportedDone === items.done.items) return;
+      if (entry[1].phase === 'done' && reported.hasAllDone) return;
       yield entry;
     }
   }
 
-  *#compared(reported: ReadonlySet<string>): Generator<ItemChange> {
+  *#compared(reported: Reported): Generator<ItemChange> {
     const { items, selection } = this.state;
     const earlier = (this.#skipped?.before ?? this.state).items;
     const candidates =
       this.#skipped !== null || selection !== this.#position.selection
-        ? this.#started()
+        ? this.#started(reported)
         : [...this.#priors.keys()].map((item) => [item, items.get(item)] as const);
     for (const [item, state] of candidates) {
-      if (state === undefined || reported.has(item)) continue;
+      if (state === undefined || reported.has(item, state)) continue;
       const prior = this.#priors.has(item) ? this.#priors.get(item) : earlier.get(item);
       const change = this.#changeOf(item, prior, state);
       if (change !== null) yield change;
@@ -247,10 +270,10 @@ export class ShardFollower {
   }
 
   /** Without the states at the position, reports all that may have changed and has no new ending. */
-  *#restated(reported: ReadonlySet<string>): Generator<ItemChange> {
+  *#restated(reported: Reported): Generator<ItemChange> {
     const failed = new Map<string, ItemState>();
-    for (const [item, state] of this.#started()) {
-      if (reported.has(item)) continue;
+    for (const [item, state] of this.#started(reported)) {
+      if (reported.has(item, state)) continue;
       const isCurrent = isSelected(state, this.state.selection);
       if (state.phase === 'withdrawn') yield { kind: 'withdrawn', item };
       else if (!hasEnded(state)) yield { kind: 'open', item };
