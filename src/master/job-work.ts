@@ -28,7 +28,7 @@ import { additionsOf } from '../steering/additions.ts';
 import { readHeldCancels } from '../steering/held-cancels.ts';
 import { endRound } from '../ledger/selection/rounds.ts';
 import { markListed } from '../ledger/selection/selections.ts';
-import { bringInput } from '../work/brought-inputs.ts';
+import { inputBringer } from '../work/brought-inputs.ts';
 import { Exploration } from '../work/exploration.ts';
 import { Work } from '../work/work.ts';
 import { FEEDBACK, plainWorkload, type Workload } from '../work/workload.ts';
@@ -215,7 +215,7 @@ export class JobWork {
     });
     this.ledger = ledger;
     this.work = work;
-    this.resolveBring((input) => bringInput(work, { corpus, ledger }, input));
+    this.resolveBring(inputBringer(work, { corpus, ledger, clock, directory, epoch }));
     for (const worker of this.readyEarly.splice(0)) work.workerReady(worker);
   }
 

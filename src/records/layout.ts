@@ -49,6 +49,8 @@ export const layout = {
   roundEnd: (epoch: string, round: number): SharedPath => `epochs/${epoch}/rounds/${round}.ended`,
   /** See ledger/selection/verdicts.ts. */
   versionsMark: (epoch: string): SharedPath => `epochs/${epoch}/rounds/versions`,
+  /** See ledger/selection/published-names.ts. */
+  republished: (epoch: string): SharedPath => `epochs/${epoch}/republished`,
   /** An empty directory for each selection, and another one once all its inputs are listed. */
   selections: (epoch: string): SharedPath => `epochs/${epoch}/selections`,
   selection: (epoch: string, selection: number): SharedPath =>

@@ -351,3 +351,37 @@ test('an inbox is bounded: who sends to a full one waits until there is room', (
     await from.send(1, 9, bytes);
     assert.deepEqual((await to.receive({ tag: 9 })).data, bytes);
   }));
+
+for (const lost of [0, 2])
+  test(`when member ${lost} is lost, the others know the new view as their operations fail`, () =>
+    withCluster(
+      { masters: 3, clients: 3, seed: 1, options: { memberTtlMs: 4000 } },
+      async (cluster) => {
+        await each(cluster, (member) => member.barrier());
+        cluster.members[lost]?.kill();
+        const failures = cluster.members
+          .toSpliced(lost, 1)
+          .flatMap((member) =>
+            [
+              member.barrier(),
+              member.communicator().send(lost, 0, 'x'),
+              member.communicator().receive({}, { deadlineMs: 600_000 }),
+            ].map((operation) =>
+              operation.catch((error: FlockstepError) => [error.details['reason'], member.size]),
+            ),
+          );
+        for (const failure of await Promise.all(failures)) assert.deepEqual(failure, ['view', 2]);
+      },
+    ));
+
+test('a value that JSON would change is refused, and a refused completion leaves the item held', () =>
+  withCluster({ masters: 1, inputs: { a: '1' } }, async ({ members: [member] }) => {
+    assert.ok(member !== undefined);
+    for (const value of [NaN, [Infinity], 2n ** 60n, new Map([[1, 2]])])
+      await assert.rejects(member.broadcast(value), code('E_USAGE'));
+    assert.equal(await member.broadcast(2 ** 60), 2 ** 60);
+    const item = await member.claim();
+    assert.ok(item !== null);
+    await assert.rejects(item.complete({ stdout: 'y'.repeat(2 ** 20 + 1) }), code('E_USAGE'));
+    assert.equal(await item.complete({ stdout: 'y'.repeat(200_000) }), 'published');
+  }));

@@ -100,3 +100,13 @@ test('a key is found twice exactly when an object has it twice', () => {
     { numRuns: 300 },
   );
 });
+
+test('a character that is escaped as two halves is accepted, and one half is not', () => {
+  const isAccepted = (name: string): boolean =>
+    parseRequest(`{"type":"publish","id":1,"name":"${name}","content":""}`).ok;
+  assert.deepEqual(['\\ud83d\\ude00', '\\ud83d', '\\\\ud83d\\ude00'].map(isAccepted), [
+    true,
+    false,
+    false,
+  ]);
+});

@@ -4,6 +4,7 @@ import { LedgerFollower, type FollowPosition } from '../../ledger/follower.ts';
 import { maybeMentioning, maybeWithLastPart } from '../../ledger/rules/item-search.ts';
 import type { ItemTable } from '../../ledger/rules/item-table.ts';
 import type { ShardState } from '../../ledger/rules/ledger.ts';
+import { readRepublished } from '../../ledger/selection/published-names.ts';
 import { readSources } from '../../ledger/selection/source-catalog.ts';
 import { hasEnded, type EndedItem } from '../../ledger/shard/follower.ts';
 import { noteItem } from '../../ports/reading-progress.ts';
@@ -170,7 +171,9 @@ export const listingOfJob = async (job: JobReader, options: ListOptions): Promis
   const { roots } = await readSources(job.ports, job.view.epoch);
   const needed = { roots, fields, unfinished: unfinished || options.alsoOpen !== undefined };
   const usesStored = options.onTransaction === undefined && options.ignoresStored !== true;
-  const stored = usesStored ? await readStoredListing(job, needed) : null;
+  // These change without a transaction, which a stored listing would not notice.
+  const republished = await readRepublished(job.directory, job.view.epoch);
+  const stored = usesStored && republished.size === 0 ? await readStoredListing(job, needed) : null;
   if (stored !== null) return stored;
   // The columns of fields come from all items.
   const skipsDone = options.failedOnly === true && !fields && !needed.unfinished;
@@ -179,10 +182,11 @@ export const listingOfJob = async (job: JobReader, options: ListOptions): Promis
     : await new Reading(job, options).addEnded(mentioning);
   await reading.addOpen();
   const { builder, rows, states } = reading;
-  const listing = builder.finish(fields, roots);
+  const listing = builder.finish(fields, roots, republished);
   const isWhole = !skipsDone && mentioning === undefined && !rows.omitted.has('lastLines');
   // Without a new transaction, a record can still be published, and a running item can lose its master.
   const isFinal =
+    republished.size === 0 &&
     !rows.omitted.has('record') &&
     !reading.isCommitting &&
     !(unfinished && states.some(({ leased }) => leased.size > 0));

@@ -5,6 +5,7 @@ import type { ItemResult } from './item-result.ts';
 import { Namesakes, type Marks } from './namesakes.ts';
 import { samplesOf } from './samples.ts';
 import { mergeRuns, RowSorter, type Entry, type Run, type Status } from './sorted-rows.ts';
+import type { Publications } from '../../ledger/selection/published-names.ts';
 
 const ENDED: readonly Status[] = ['done', 'failed'];
 const EVERY_STATUS: readonly Status[] = [...ENDED, 'running', 'waiting'];
@@ -73,9 +74,17 @@ export class ListingBuilder {
     for (const { row } of mergeRuns(this.#sorter.runs())) yield row;
   }
 
-  finish(hasFields: boolean, roots: Sources['roots'] = []): Listing {
+  finish(
+    hasFields: boolean,
+    roots: Sources['roots'] = [],
+    republished: Publications = new Map(),
+  ): Listing {
     const runs = this.#sorter.runs();
-    return new Listing({ runs, hasFields, marks: this.#namesakes.marks(mergeRuns(runs), roots) });
+    return new Listing({
+      runs,
+      hasFields,
+      marks: this.#namesakes.marks(mergeRuns(runs), roots, republished),
+    });
   }
 }
 

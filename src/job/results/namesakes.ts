@@ -2,6 +2,7 @@
  * What a row says because of other rows: that its file has a later content, or that another file has
  * its name. Only rows that share a name or an origin are compared, and digests find those.
  */
+import { keyOfName, type Publications } from '../../ledger/selection/published-names.ts';
 import { supersededAmong, type FileVersion } from '../../records/items/superseded.ts';
 import { placeOf, valuesOf } from '../../records/items/values.ts';
 import type { Sources } from '../../records/record-kinds.ts';
@@ -11,7 +12,7 @@ import type { Entry } from './sorted-rows.ts';
 export interface Marks {
   /** The items whose file has a later content. */
   readonly superseded: readonly string[];
-  /** The items of watched files that are selected, but are not the last content. */
+  /** The items of watched files and published names that are selected, but are not the last content. */
   readonly rewritten: readonly string[];
   /** The names that belong to files of different origins. */
   readonly sharedNames: readonly string[];
@@ -56,11 +57,16 @@ const namesakeOf = ({ row, selection, watchedNs }: Entry): Namesake => ({
   watchedNs: BigInt(watchedNs ?? 0),
 });
 
-const rewrittenAmong = (files: readonly Namesake[]): string[] => {
+const rewrittenAmong = (files: readonly Namesake[], republished: Publications): string[] => {
   const latest = new Map<string, bigint>();
   for (const { file, current, watchedNs } of files)
     if (current && watchedNs > (latest.get(file) ?? 0n)) latest.set(file, watchedNs);
-  return files.filter((it) => it.watchedNs < (latest.get(it.file) ?? 0n)).map(({ item }) => item);
+  const isRewritten = ({ item, file, origin, watchedNs }: Namesake): boolean => {
+    const lastNs = latest.get(file) ?? 0n;
+    const again = origin === null ? republished.get(keyOfName(file)) : undefined;
+    return again !== undefined && again.atNs > lastNs ? item !== again.item : watchedNs < lastNs;
+  };
+  return files.filter(isRewritten).map(({ item }) => item);
 };
 
 const sharedNamesAmong = (files: readonly Namesake[]): string[] => {
@@ -86,19 +92,21 @@ export class Namesakes {
   }
 
   /** `entries` are those of the noted rows. They are read only if two of them share a name. */
-  marks(entries: Iterable<Entry>, roots: Sources['roots']): Marks {
+  marks(entries: Iterable<Entry>, roots: Sources['roots'], republished: Publications): Marks {
     const sorted = Float64Array.from(this.#digests).sort();
     const repeated = new Set(sorted.filter((digest, at) => digest === sorted[at - 1]));
     const files: Namesake[] = [];
-    for (const entry of repeated.size === 0 ? [] : entries)
-      if (!entry.row.superseded && digestsOf(entry.row).some((digest) => repeated.has(digest)))
-        files.push(namesakeOf(entry));
+    const isCompared = (row: ItemResult): boolean =>
+      digestsOf(row).some((digest) => repeated.has(digest)) ||
+      (republished.size > 0 && republished.has(keyOfName(row.name ?? '')));
+    for (const entry of repeated.size + republished.size === 0 ? [] : entries)
+      if (!entry.row.superseded && isCompared(entry.row)) files.push(namesakeOf(entry));
     const versions = files.filter(({ isVersion }) => isVersion);
     const superseded = new Set(supersededAmong(versions, roots));
     const latest = files.filter((file) => !superseded.has(file));
     return {
       superseded: [...superseded].map(({ item }) => item),
-      rewritten: rewrittenAmong(latest),
+      rewritten: rewrittenAmong(latest, republished),
       sharedNames: sharedNamesAmong(latest),
     };
   }
