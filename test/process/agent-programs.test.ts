@@ -103,7 +103,9 @@ print(m.exit_code, end="")`);
     assert.equal(publish('one'), '0');
     assert.deepEqual(await current(), ['one']);
     python('with member() as m: m.publish("p", "left for the next run")');
-    python('with member() as m:\n  for item in m.items(): item.complete(item.read())');
+    // An input option begins a new selection, which must keep the order.
+    run('mkdir none');
+    python('with member(input="none") as m:\n  for item in m.items(): item.complete(item.read())');
     assert.deepEqual(await current(), ['left for the next run']);
     assert.equal(
       run('flockstep results out --export x; cat x/p/stdout').stdout,

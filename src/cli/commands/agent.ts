@@ -32,12 +32,15 @@ import { workingDirectory } from '../../fs/process/raw-bytes.ts';
 import { version } from '../version.ts';
 import { hostOptions } from '../run/run.ts';
 import { writeWithParents } from '../../fs/user-files.ts';
+import { failureLog } from '../run/agent-failures.ts';
 
 /** Above this much unread output, input is paused. Above the second limit, events are dropped. */
 const BACKLOG_BYTES_MAX = 1024 * 1024;
 const EVENT_BACKLOG_BYTES_MAX = 64 * 1024;
 /** Added to the shutdown grace once the program is gone. */
 const GONE_MARGIN_MS = 10_000;
+/** The longest wait for the last write of the log. */
+const LOG_CLOSE_MS = 5_000;
 const PARENT_POLL_MS = 500;
 /** A dying process closes its pipes one by one, and its children get another parent after that. */
 const DYING_MS = 500;
@@ -116,14 +119,17 @@ const openAndRun =
     const notes = new Notes(settings);
     const host = hostOptions(settings, notes.wrap(log));
     const ports = await openHost(host, settings.master, pool);
+    const attempts = failureLog(settings.dir);
     const outcome = await runMaster(settings.master, notes.follow(ports), {
       ...control,
+      attempts,
       onEvent: (event) => {
         notes.onEvent(event);
         control.onEvent?.(event);
       },
     });
     await notes.end(outcome);
+    await Promise.race([attempts.close(), sleep(LOG_CLOSE_MS)]);
     return outcome;
   };
 

@@ -140,7 +140,7 @@ export class Selector {
     const items = this.states
       .flatMap((state) => (this.selection === 0 ? [] : [...state.items.addedByPrograms()]))
       .filter(([, state]) => !isSelected(state, this.selection))
-      .map(([item, { name, bytes }]) => ({ item, name, bytes, parent: null, adopted: true }));
+      .map(([item, state]) => ({ item, ...inputOf(state), parent: null, adopted: true }));
     await this.addWithDescendants(items, { retriesFailed: this.options.retriesFailed });
   }
 
