@@ -291,39 +291,4 @@ export const saveEndings = async (
   throw damageError(directory, { path, text });
 };
 
-/**
- * The last ending of each item, by key. Transactions that were passed to `apply` are not read
- * again.
- */
-export class LatestEndings {
-  readonly latest = new Map<string, Ending>();
-  /** For each shard, the number of the first transaction that was passed to `apply`. */
-  private readonly firstApplied = new Map<number, number>();
-
-  note(endings: Iterable<Ending>): void {
-    for (const ending of endings)
-      if ((this.latest.get(ending.item)?.token ?? 0) <= ending.token)
-        this.latest.set(ending.item, ending);
-  }
-
-  /** Pass this as `LedgerReaderOptions.applied`. */
-  apply(transaction: Transaction): void {
-    const { shard, number } = transaction;
-    this.firstApplied.set(shard, Math.min(number, this.firstApplied.get(shard) ?? number));
-    this.note(endingsOf(transaction));
-  }
-
-  /** Adds the endings that precede the applied transactions. Throws E_RECORD for a damaged file. */
-  read(
-    directory: Readable,
-    { epoch, shards }: { readonly epoch: string; readonly shards: number },
-  ): Map<string, Ending> {
-    for (let shard = 0; shard < shards; shard++) {
-      const end = this.firstApplied.get(shard) ?? lastCovered(directory, { epoch, shard }) + 1;
-      this.note(endingsBetween(directory, { epoch, shard }, everythingUntil(end - 1)));
-    }
-    return this.latest;
-  }
-}
-
 export const isEndingsName = (name: string): boolean => endingsStart(name) > 0;

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { layout } from '../../src/records/layout.ts';
 import { segmentName, segmentStart } from '../../src/records/segment.ts';
-import { damagedEndings, LatestEndings } from '../../src/ledger/endings.ts';
+import { damagedEndings, endingsBetween } from '../../src/ledger/endings.ts';
 import { Snapshots } from '../../src/ledger/shard/snapshots.ts';
 import {
   EPOCH,
@@ -43,7 +43,7 @@ const ledgerWithSnapshot = async () => {
     first,
     last,
     retire: () => snapshots.retire(last),
-    read: () => new LatestEndings().read(directory, { epoch: EPOCH, shards: 1 }),
+    read: () => [...endingsBetween(directory, SHARD, { after: 0, until: last })],
     write: (path: string, text: string) =>
       world.files.set(path, { bytes: Buffer.from(text), born: 0 }),
   };
@@ -57,7 +57,7 @@ for (const damage of ['garbled', 'empty', 'missing'] as const)
       const whole = read();
       const path = `${FOLDER}/${first}/${{ first: 1, middle: 4, last }[where]}.json`;
       const copy = world.files.get(path);
-      assert.ok(copy !== undefined && whole.size > 0);
+      assert.ok(copy !== undefined && whole.length > 0);
       if (damage === 'missing') world.files.delete(path);
       else write(path, damage === 'empty' ? '' : '{"schema":\n');
       const before = names();

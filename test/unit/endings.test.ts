@@ -4,7 +4,7 @@ import { test } from 'node:test';
 import { sealRecord } from '../../src/records/envelope.ts';
 import { layout } from '../../src/records/layout.ts';
 import { segmentName } from '../../src/records/segment.ts';
-import { LatestEndings } from '../../src/ledger/endings.ts';
+import { endingsBetween } from '../../src/ledger/endings.ts';
 
 const EPOCH = 'e'.repeat(64);
 const ITEM = 'a'.repeat(64);
@@ -33,6 +33,6 @@ test('I8: a segment that is retired while it is read has left its endings', () =
     readFresh: (path: string): Uint8Array | null =>
       isRetired && path === layout.endings(EPOCH, 0, 1) ? kept : null,
   };
-  const endings = new LatestEndings().read(directory, { epoch: EPOCH, shards: 1 });
-  assert.deepEqual(endings.get(ITEM)?.result, result);
+  const [ending] = endingsBetween(directory, { epoch: EPOCH, shard: 0 }, { after: 0, until: 9 });
+  assert.deepEqual(ending?.result, result);
 });

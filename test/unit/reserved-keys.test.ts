@@ -1,7 +1,7 @@
 /** Keys of format 5 that this release does not originate: it passes them on, or refuses the record. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { LatestEndings } from '../../src/ledger/endings.ts';
+import { endingsBetween, endingsOf } from '../../src/ledger/endings.ts';
 import { applyTransaction, emptyShard, type ShardState } from '../../src/ledger/rules/ledger.ts';
 import { prepare, type Request } from '../../src/ledger/rules/requests.ts';
 import {
@@ -128,9 +128,9 @@ test('the endings of a retired segment keep the reserved keys, and the number of
   }
   await ledger.stop();
   assert.ok(!names().some((name) => name.startsWith('1-')));
-  const endings = new LatestEndings().read(ports.directory, SHARD);
-  const [[first, transaction] = ['', 0]] = numbers;
-  assert.deepEqual(endings.get(first), { item: first, token: 1, result: attempt, transaction });
+  const [[first, transaction = 0] = ['', 0]] = numbers;
+  const [ending] = endingsBetween(ports.directory, SHARD, { after: 0, until: transaction });
+  assert.deepEqual(ending, { item: first, token: 1, result: attempt, transaction });
 });
 
 test('a result in a transaction passes its reserved keys to its ending', () => {
@@ -144,9 +144,7 @@ test('a result in a transaction passes its reserved keys to its ending', () => {
   const commit = { kind: 'commit', item, token: 1, record: EPOCH, sealed } as const;
   const opened = openRecord(transactionOf(emptyShard(EPOCH, 0, 1), [commit]), TRANSACTION);
   assert.ok(opened.ok);
-  const endings = new LatestEndings();
-  endings.apply(opened.value);
-  assert.deepEqual(endings.latest.get(item)?.result, attempt);
+  assert.deepEqual(endingsOf(opened.value)[0]?.result, attempt);
 });
 
 test('a record that requires a capability is refused by its name, unless it is damaged', () => {
