@@ -8,7 +8,12 @@ import { segmentName, segmentStart } from '../../src/records/segment.ts';
 import { checkState } from '../../src/ledger/rules/invariants.ts';
 import { DoneTable } from '../../src/ledger/rules/done-table.ts';
 import { ItemTable, doneState } from '../../src/ledger/rules/item-table.ts';
-import { applyTransaction, emptyShard, type ShardState } from '../../src/ledger/rules/ledger.ts';
+import {
+  applyTransaction,
+  claimableIn,
+  emptyShard,
+  type ShardState,
+} from '../../src/ledger/rules/ledger.ts';
 import { prepare, type Request } from '../../src/ledger/rules/requests.ts';
 import {
   SNAPSHOT,
@@ -232,6 +237,16 @@ test('items whose packs have left the decoded ones come back whole, in any order
     assert.deepEqual(items.get(itemOf(index)), stateOf(index));
   }
   assert.notEqual(items.get(itemOf(0)), first, 'the table has not kept the object');
+});
+
+test('items that every claim passes over are not decoded each time', () => {
+  const state = emptyShard(epoch, 0, 64);
+  for (let index = 0; index < 2000; index++)
+    state.items.set(itemOf(index), { ...doneState(0, ''), phase: 'pending' });
+  const objects = new Set<object>();
+  const isWanted = (_: string, item: object): boolean => objects.add(item).size === 0;
+  for (let claim = 0; claim < 3; claim++) claimableIn(state, nonce, { count: 1, isWanted });
+  assert.ok(objects.size >= 2000 && objects.size < 3000, `${objects.size} states were decoded`);
 });
 
 test('a snapshot with packs holds the shard as it was captured, whatever happens before it is encoded', () => {

@@ -37,6 +37,7 @@ import {
   type Operation,
   type OperationOf,
 } from '../../records/items/item.ts';
+import { PACK_ROWS } from './pack.ts';
 import { segmentName, segmentStart } from '../../records/segment.ts';
 import { inSelection, isEarlierResult, isSelected, isSetAside, selectItem } from './selection.ts';
 
@@ -231,9 +232,12 @@ export class Draft {
       isSelected(state, this.selection) &&
       !isForOthers(state, this.actor) &&
       isWanted(item, state);
+    let passed = 0;
     for (const item of this.base.pending) {
       const state = this.get(item);
       if (state !== undefined && isOpen(item, state)) yield [item, state];
+      // Every claim passes the items that this host cannot run, so they must not be decoded each time.
+      else if (++passed > PACK_ROWS) this.base.items.packed.keepDecoded(item);
     }
     for (const [item, state] of this.changes)
       if (!this.base.pending.has(item) && isOpen(item, state)) yield [item, state];

@@ -48,6 +48,8 @@ export class PackedTable {
   private growing: Pack | null = null;
   /** The other packs that hold decoded states, oldest first. */
   private readonly decoded = new Set<Pack>();
+  /** These keep their decoded states until they are freed. */
+  private readonly kept = new WeakSet<Pack>();
   private readonly decodedMax: number;
   private readonly byKey = new HashIndex();
   /** These two are built on first use, because most readers need neither. */
@@ -87,6 +89,11 @@ export class PackedTable {
     const pack = this.packOf(entry);
     if (pack !== this.growing) this.noteDecoded(pack);
     return pack.state(entry % PACK_ROWS);
+  }
+
+  /** The item must have a row. */
+  keepDecoded(item: string): void {
+    this.kept.add(this.packOf(this.find(item)));
   }
 
   isIn(group: Group, item: string): boolean {
@@ -244,7 +251,7 @@ export class PackedTable {
     if (decoded.add(pack).size <= this.decodedMax) return;
     const [oldest = pack] = decoded;
     decoded.delete(oldest);
-    oldest.shrink();
+    if (!this.kept.has(oldest)) oldest.shrink();
   }
 
   private pendingQueue(): PendingQueue {
