@@ -104,6 +104,13 @@ const whyNotRow = (columns: readonly string[], cells: readonly string[]): string
 const guessed = (file: string): string =>
   `${shownAs(file)} is not UTF-8: it was read as Windows-1252`;
 
+/** Spares the scan a table of all names, which it would hold while the ledger is at its largest. */
+const areDistinct = (lines: Iterable<Line>): boolean => {
+  const seen = new Set<string>();
+  for (const { text } of lines) if (seen.size === seen.add(text).size) return false;
+  return true;
+};
+
 const loadLines = async (
   { file, endsWithNul }: Extract<ValuesSpec, { kind: 'lines' }>,
   access: Access,
@@ -117,7 +124,7 @@ const loadLines = async (
         yield why === '' ? { values: [text], line } : { line, why };
       }
     },
-    isDistinct: false,
+    isDistinct: areDistinct(lines()),
     remarks: isGuessed ? [guessed(file)] : [],
   };
 };
