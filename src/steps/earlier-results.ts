@@ -189,7 +189,7 @@ export class EarlierResults {
     const record = this.records.ofAttempt(row);
     if (record === null || !this.records.isPublished(record)) return null;
     const { truncated, file, sha256 } = record.stdout;
-    if (truncated === true && file?.sha256 !== sha256 && !this.hasWarnedOfCut) {
+    if (truncated && file?.sha256 !== sha256 && !this.hasWarnedOfCut) {
       this.hasWarnedOfCut = true;
       this.warn(
         `${name} has only a part of the standard output of ${row.name}: run it again with a higher --max-output`,

@@ -1,6 +1,6 @@
 /** Finds the jobs that a step reads, from its options or from its records. */
-import { realpathSync } from 'node:fs';
-import { resolve } from 'node:path';
+import { realpathSync, existsSync } from 'node:fs';
+import { resolve, basename, dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { StoredSubmission } from '../allocations/submission.ts';
 import type { RealDirectory } from '../fs/directory.ts';
@@ -50,19 +50,23 @@ export const presentStep = async (directory: RealDirectory): Promise<StepRecord 
 export interface Ancestor {
   /** The names of the steps that lead to it, ending with its own. */
   readonly names: readonly string[];
+  /** The real path of its coordination directory, where it is or would be. */
+  readonly path: string;
   /** Null if it is gone. */
   readonly directory: RealDirectory | null;
 }
 
 /** All jobs before this one, each once and the nearest first. */
 export const ancestorsOf = async (first: RealDirectory): Promise<Ancestor[]> => {
-  const found = new Map<string, Ancestor>([['', { names: [], directory: first }]]);
+  const found = new Map<string, Ancestor>([
+    ['', { names: [], path: first.root, directory: first }],
+  ]);
   for (const { names, directory: later } of found.values()) {
     if (later === null) continue;
     for (const link of (await presentStep(later))?.from ?? []) {
       const directory = followLink(later, link);
-      const key = directory?.root ?? link.path;
-      if (!found.has(key)) found.set(key, { names: [...names, link.name], directory });
+      const path = directory?.root ?? resolve(realpathSync(later.root), link.relative);
+      if (!found.has(path)) found.set(path, { names: [...names, link.name], path, directory });
     }
   }
   return [...found.values()].slice(1);
@@ -87,11 +91,14 @@ const awaitJob = async (name: string): Promise<EarlierJob> => {
   }
 };
 
+/** A new job closes a cycle too, if it takes the place of a removed one. */
+const realPathOf = (path: string): string =>
+  existsSync(path) ? realpathSync(path) : join(realPathOf(dirname(path)), basename(path));
+
 const checkNoCycle = async ({ name, directory }: EarlierJob, dir: string): Promise<void> => {
-  if (!isCoordination(dir)) return;
-  const own = realpathSync(dir);
+  const own = realPathOf(dir);
   if (directory.root === own) refuseUsage(`--from ${name}: a job cannot read its own results`);
-  const cycle = (await ancestorsOf(directory)).find((each) => each.directory?.root === own);
+  const cycle = (await ancestorsOf(directory)).find((each) => each.path === own);
   if (cycle !== undefined)
     refuseUsage(
       `--from ${name} makes a cycle: ${name} reads ${cycle.names.join(', which reads ')}`,

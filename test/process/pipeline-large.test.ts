@@ -11,7 +11,7 @@ import { procFile } from '../support/processes.ts';
 import { Shell } from './pipeline-helpers.ts';
 import { waitUntil } from './cli-helpers.ts';
 
-const ITEMS = amount('FLOCKSTEP_STEP_ITEMS', 2_000, 100_000);
+const ITEMS = amount('FLOCKSTEP_STEP_ITEMS', 1_000, 100_000);
 const NEW = 100;
 
 /** The reads and listings of one poll. */

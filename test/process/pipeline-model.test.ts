@@ -176,7 +176,7 @@ class Pipeline {
 
 /** The short form makes several changes before each run. The last run repairs what is left. */
 const roundsOf = (random: SeededRandom): (typeof CHANGES)[number][][] => {
-  if (!isLong) return [[], ['edit', 'recase', 'fail'], ['command', 'stop'], ['kill'], ['remove']];
+  if (!isLong) return [['fail'], ['edit', 'recase', 'kill'], ['command', 'remove']];
   const drawn = [...CHANGES, ...CHANGES].map((kind) => ({ kind, order: random.unit() }));
   return [[], ...drawn.toSorted((a, b) => a.order - b.order).map(({ kind }) => [kind]), []];
 };

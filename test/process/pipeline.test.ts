@@ -51,6 +51,7 @@ test('a failure two steps before blocks only its group, until the step between h
   assert.match((await shell.expect(75, 'wait c')).stderr, /b has not read the latest run of a/);
   await shell.expect(0, 'run --output b', COPYING);
   shell.remove('a');
+  assert.match((await shell.expect(2, 'run --from c --output a -- true')).stderr, /cycle/);
   await shell.expect(0, 'run --from b --group-by who --output c', merging);
   assert.deepEqual(shell.lines('merged'), ['ann 1 2', 'bob 1', 'bob 1 2']);
 });

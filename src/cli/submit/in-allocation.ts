@@ -298,9 +298,9 @@ export const inAllocation = async (parsed: Parsed): Promise<number> => {
     );
     return 0;
   }
-  return runIn(new Allocation(own, values), parsed).finally(() =>
-    handOverToLaterSteps(own.submission.directory.root),
-  );
+  const exitCode = await runIn(new Allocation(own, values), parsed);
+  await handOverToLaterSteps(own.submission.directory.root);
+  return exitCode;
 };
 
 const runIn = async (allocation: Allocation, parsed: Parsed): Promise<number> => {

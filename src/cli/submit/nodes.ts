@@ -13,6 +13,7 @@ import { FlockstepError, messageOf } from '../../records/errors.ts';
 import { plural } from '../../words/words.ts';
 import { sayer, warn } from './messages.ts';
 import type { Order } from './order.ts';
+import { announceToEarlier } from './step.ts';
 
 const ASK_AGAIN_MS = 2_000;
 
@@ -100,6 +101,7 @@ export const changeNodes = async (
   const { nodes, jobs, settings } = order;
   const before = await submission.wanted();
   if (before === null) return addMissing(submission, { nodes, options: jobs.options });
+  if (order.step !== null) await announceToEarlier(order.step, submission.directory);
   const hasOtherOptions = optionsDigest(before.options) !== optionsDigest(jobs.options);
   if (hasOtherOptions) await tryOptions(submission, order, 'the batch jobs keep their options');
   storeEnvironment(submission.directory.hostPath(submission.path('environment')));

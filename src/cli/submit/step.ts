@@ -55,6 +55,11 @@ export const storeSubmittedStep = async (
     `${layout.submission(number)}/${SUBMISSION_FILES.step}`,
     recordOf(step, directory),
   );
+  await announceToEarlier(step, directory);
+};
+
+/** A repeated line does this again, because an earlier job may have been made anew. */
+export const announceToEarlier = async (step: Step, directory: RealDirectory): Promise<void> => {
   for (const earlier of step.from)
     await announceStep(earlier.directory, directory).catch((error: unknown) =>
       warn(

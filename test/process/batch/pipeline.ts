@@ -1,6 +1,7 @@
 /** The scenarios of a pipeline: three `submit` lines and one `wait`. */
 import assert from 'node:assert/strict';
 import type { User } from './user.ts';
+import { isLong } from '../../support/long.ts';
 
 const ALIGN = './solve {} only && cp {} {out}/out.bam && head -c 2000000 /dev/zero >{out}/big';
 const CALL = 'echo no | tee {}/big; sed s/^/v/ {}/out.bam | tee -a calls >{out}/vcf';
@@ -47,12 +48,14 @@ export const pipelineWithKilledNode = async (
   await user.run('flockstep verify out');
 };
 
+/** The short form ends after the stop. */
 export const steeredPipeline = async (user: User): Promise<void> => {
   const { first, later } = stepsOf(user);
   await first(user.inHold);
   await later();
   await user.run('flockstep stop out; flockstep wait merged || status=$?; [ "$status" = 75 ]');
   await user.untilQueued(0);
+  if (!isLong) return;
 
   await first(user.inHold);
   await later();

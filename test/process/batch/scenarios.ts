@@ -144,7 +144,7 @@ const SCENARIOS: Readonly<Record<string, (user: User) => Promise<void>>> = {
   'three rounds of allocations': threeRounds,
   'a pause for longer than the time limit, then resume': longPause,
   'a controller that is down while a master needs its replacement': controllerDown,
-  'a pipeline that is stopped, paused and run without a sample': steeredPipeline,
+  'a pipeline whose first step is steered': steeredPipeline,
   'a pipeline with a node killed in its first step': (user) =>
     pipelineWithKilledNode(user, NODES, loseNode),
   'a killed node': killedNode,
