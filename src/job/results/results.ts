@@ -14,9 +14,8 @@ import { readAllResults, latestOf } from './tables.ts';
 import { LastLines } from '../last-lines.ts';
 import { hasResults, type ResultsPlace } from '../locate.ts';
 import { findJob, requireJob, type JobReader } from '../open.ts';
-import type { ItemResult } from './item-result.ts';
 import { listingOfJob, type ListOptions } from './job-listing.ts';
-import { listingOf, statusesOf, type Listing } from './listing.ts';
+import { listingOf, type Listing } from './listing.ts';
 import { resultOf } from './rows.ts';
 
 /** The latest attempt of each item, from `results/` and `failures/` alone. */
@@ -47,9 +46,3 @@ export const readListing = async (
   const job = opened === undefined ? await jobOfResults(options) : opened;
   return job === null ? readOutput(options) : listingOfJob(job, options);
 };
-
-/** Like `readResults`, but all at once. */
-export const listResults = async (
-  options: ListOptions,
-  opened?: JobReader | null,
-): Promise<ItemResult[]> => [...(await readListing(options, opened)).rows(statusesOf(options))];
