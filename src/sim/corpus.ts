@@ -208,10 +208,11 @@ export class SimulatedCorpus extends ResultStore implements CorpusPort {
   /** Lists the regular files below `path`, sorted. */
   private walk(directory: SimulatedDirectory, path: string): string[] {
     const found: string[] = [];
-    for (const name of directory.listFresh(path) ?? []) {
-      if (name.startsWith('.')) continue;
+    const names = (directory.listFresh(path) ?? []).filter((name) => !name.startsWith('.'));
+    const folders = directory.directoriesAmong(path, names);
+    for (const name of names) {
       const child = joinPath(path, name);
-      if (directory.isDirectory(child)) found.push(...this.walk(directory, child));
+      if (folders.has(name)) found.push(...this.walk(directory, child));
       else found.push(child);
     }
     return found.sort();

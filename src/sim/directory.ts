@@ -344,6 +344,16 @@ export class SimulatedDirectory implements SharedDirectory {
     await this.context.perform('remove', path, () => files.unlink(client, this.full(path)));
   }
 
+  /** Like `isDirectory` for many names in one directory, which is looked up only once. */
+  directoriesAmong(path: string, names: readonly string[]): Set<string> {
+    const { client, files } = this.context;
+    const parent = files.lookup(client, this.full(path));
+    if (parent?.kind !== 'directory') return new Set();
+    return new Set(
+      names.filter((name) => files.lookupIn(client, parent, name)?.kind === 'directory'),
+    );
+  }
+
   /** Whether this client sees a directory at `path`. Not part of the port. */
   isDirectory(path: string): boolean {
     return this.context.files.lookup(this.context.client, this.full(path))?.kind === 'directory';

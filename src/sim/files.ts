@@ -11,7 +11,7 @@
  */
 import { invariant } from '../records/assert.ts';
 import type { Faults } from './faults.ts';
-import { History, type Version } from './history.ts';
+import { History, isSeenByAll, type Version } from './history.ts';
 import type { SeededRandom } from './random.ts';
 
 export interface FileNode {
@@ -261,7 +261,7 @@ export class SimulatedFiles {
 
   /** Refreshes the client's view of one name, as any request to the server about that name does. */
   askServer(client: number, directory: DirectoryNode, name: string): void {
-    directory.entries.get(name)?.reveal(client, this.clock.now);
+    directory.entries.get(name)?.reveal(client);
     this.negatives[client]?.get(directory.inode)?.delete(name);
   }
 
@@ -332,7 +332,7 @@ export class SimulatedFiles {
     const directory = this.truth(parent);
     const entry = directory?.kind === 'directory' ? directory.entries.get(name) : undefined;
     invariant(entry !== undefined, `${path} is there`);
-    entry.latest.visibleAtMs[client] = untilMs;
+    (entry.latest.lateUntilMs ??= new Map()).set(client, untilMs);
   }
 
   /** Removes a name for all clients at once. */
@@ -387,25 +387,31 @@ export class SimulatedFiles {
   }
 
   private version<T>(value: T, change: Change): Version<T> {
-    const { now } = this.clock;
-    const isLate = this.faults.plan.visibility[change.delay].probability > 0;
-    const cutOff = (client: number): number =>
-      change.delay === 'contents' ? 0 : this.faults.cutOffUntilMs(client, change.client);
-    const visibleAtMs = Array.from({ length: this.clients }, (_, client) => {
-      if (change.client === ADMINISTRATOR || client === change.client) return now;
-      const fromMs = Math.max(now, cutOff(client));
-      if (!isLate) return fromMs;
-      return fromMs + this.faults.delayMs(change.delay, `client ${client} ${change.path}`);
-    });
-    const observed = change.client === ADMINISTRATOR;
     return {
       value,
-      atMs: now,
+      atMs: this.clock.now,
       writer: change.client,
-      visibleAtMs,
+      lateUntilMs: this.drawDelays(change),
       durable: change.durable,
-      observed,
+      observed: change.client === ADMINISTRATOR,
     };
+  }
+
+  /** Null if all clients see the change at once, which saves an entry for each of hundreds. */
+  private drawDelays({ client: writer, delay, path }: Change): Map<number, number> | null {
+    const { faults } = this;
+    const { now } = this.clock;
+    const isLate = faults.plan.visibility[delay].probability > 0;
+    if (writer === ADMINISTRATOR || (!isLate && faults.plan.partition === null)) return null;
+    let delays: Map<number, number> | null = null;
+    for (let client = 0; client < this.clients; client += 1) {
+      if (client === writer) continue;
+      const cutOffMs = delay === 'contents' ? 0 : faults.cutOffUntilMs(client, writer);
+      const delayMs = isLate ? faults.delayMs(delay, `client ${client} ${path}`) : 0;
+      const untilMs = Math.max(now, cutOffMs) + delayMs;
+      if (untilMs > now) (delays ??= new Map()).set(client, untilMs);
+    }
+    return delays;
   }
 
   private copyTree(node: DirectoryNode): DirectoryNode {
@@ -434,11 +440,7 @@ export class SimulatedFiles {
   /** Forgets a removed name once no client sees it. */
   private purge(directory: DirectoryNode, name: string, entry: History<Node | null>): void {
     const { latest } = entry;
-    if (
-      latest.value === null &&
-      latest.durable &&
-      latest.visibleAtMs.every((ms) => ms <= this.clock.now)
-    )
+    if (latest.value === null && latest.durable && isSeenByAll(latest, this.clock.now))
       directory.entries.delete(name);
   }
 }

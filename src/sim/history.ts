@@ -10,13 +10,16 @@ export interface Version<T> {
   readonly atMs: number;
   /** The client that wrote this version. */
   readonly writer: number;
-  /** For each client, the virtual time from which it sees this version. */
-  readonly visibleAtMs: number[];
+  /** By client, the virtual time from which it sees this version, if that is after `atMs`. */
+  lateUntilMs: Map<number, number> | null;
   /** Whether this version survives a crash of its writer. */
   durable: boolean;
   /** Whether another client has seen this version. If so, it also survives a crash. */
   observed: boolean;
 }
+
+export const isSeenByAll = ({ lateUntilMs }: Version<unknown>, nowMs: number): boolean =>
+  lateUntilMs === null || Math.max(...lateUntilMs.values()) <= nowMs;
 
 const SUPERSEDED_KEPT = 2;
 const UNSYNCED_KEPT = 64;
@@ -41,7 +44,7 @@ export class History<T> {
   viewIndex(client: number, nowMs: number): number {
     for (let index = this.versions.length - 1; index >= 0; index -= 1) {
       const version = this.versions[index] as Version<T>;
-      if ((version.visibleAtMs[client] as number) <= nowMs) {
+      if ((version.lateUntilMs?.get(client) ?? version.atMs) <= nowMs) {
         if (client !== version.writer) version.observed = true;
         return index;
       }
@@ -62,9 +65,8 @@ export class History<T> {
   }
 
   /** Makes the newest version visible to a client that has asked the server directly. */
-  reveal(client: number, nowMs: number): void {
-    const visible = this.latest.visibleAtMs;
-    visible[client] = Math.min(visible[client] as number, nowMs);
+  reveal(client: number): void {
+    this.latest.lateUntilMs?.delete(client);
   }
 
   makeDurable(): void {
@@ -88,10 +90,8 @@ export class History<T> {
   }
 
   private forget(nowMs: number): void {
-    const isSeenByAll = (version: Version<T>): boolean =>
-      version.visibleAtMs.every((visibleMs) => visibleMs <= nowMs);
     const needed = Math.min(
-      this.lastIndex(isSeenByAll),
+      this.lastIndex((version) => isSeenByAll(version, nowMs)),
       // Keep the versions that a crash can revert to. The limit models the kernel's background
       // writeback.
       Math.max(

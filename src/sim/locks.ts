@@ -261,7 +261,7 @@ class SimulatedLockDescriptor implements LockDescriptor {
   }
 
   async tryExclusive(): Promise<LockOutcome> {
-    const { client, faults, name: process, scheduler } = this.context;
+    const { client, faults, name: process } = this.context;
     this.assertOpen();
     await this.context.pass(`${this.kind} ${this.path}`);
     const mode = faults.lockMode(client, this.path, this.kind);
@@ -275,7 +275,7 @@ class SimulatedLockDescriptor implements LockDescriptor {
     }
     const holder = { description: this, client, process };
     if (!this.table.attempt(this.node.inode, holder, mode)) return { kind: 'contended' };
-    if (faults.plan.lockRefresh) this.node.content.reveal(client, scheduler.now);
+    if (faults.plan.lockRefresh) this.node.content.reveal(client);
     return { kind: 'acquired' };
   }
 
