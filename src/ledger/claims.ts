@@ -6,6 +6,7 @@
  */
 import { invariant } from '../records/assert.ts';
 import type { Clock } from '../ports/clock.ts';
+import { helperWaitMs, shardToHelp } from './rules/helping.ts';
 import { HostHealth, type Failure } from './rules/host-health.ts';
 import { lossesAlone } from './rules/lease.ts';
 import { inStartOrder, priorityOf, sharesOf } from './rules/order.ts';
@@ -14,7 +15,6 @@ import { REQUEST_OPERATIONS_MAX, type Outcome, type Request } from './rules/requ
 import { RetryWaits } from './rules/retry-waits.ts';
 import type { ItemState, Lease } from '../records/items/item.ts';
 import { MASTERS_INLINE_MAX } from '../records/limits.ts';
-import { pollMsForViewSize } from '../members/rules/pace.ts';
 import type { Transaction } from '../records/record-kinds.ts';
 import type { ShardOwners } from './shard-owners.ts';
 import type { ShardLog } from './shard/shard.ts';
@@ -49,17 +49,6 @@ export interface ClaimContext {
 
 /** A log with at most this many unread transactions is cheap to catch up with. */
 const NEAR_TRANSACTIONS = 64;
-/**
- * In a large view, masters join another master's shard one by one, nearest first, this many poll
- * intervals apart. Each helper must read the shard's log, and a few are enough for its last items.
- */
-const POLLS_PER_TURN = 4;
-/**
- * A helper waits one more turn per READS_PER_TURN unread transactions, because a long log is worth
- * reading only if its items stay pending.
- */
-const READS_PER_TURN = 32;
-const EXTRA_TURNS_MAX = 32;
 /** A master counts as working for this long after its last claim. */
 const WORKING_MS = 5_000;
 const SEARCH_PAUSE_FACTOR = 20;
@@ -79,8 +68,12 @@ export class Claims {
   /** Until when a search without a result is not repeated. */
   private readonly noneUntilMs = new Map<ClaimFilter, number>();
   private readonly context: ClaimContext;
-  /** For each shard of another master, since when this master has wanted to claim from it. */
-  private readonly wantedSinceMs = new Map<ShardLog, number>();
+  /** In a large view, the shard in which this master claims while its preferred ones have no item. */
+  private helped: ShardLog | null = null;
+  /** Since when this master has waited for its turn to help in another shard. */
+  private waitingSinceMs: number | null = null;
+  /** The shards to which this master has moved since its last lease. */
+  private misses = 0;
 
   constructor(context: ClaimContext) {
     this.context = context;
@@ -170,25 +163,39 @@ export class Claims {
    * that may.
    */
   private candidateShards(isWanted: Choice): ShardLog[] {
-    const { owners, clock } = this.context;
+    const { owners } = this.context;
     const logs = owners.inOrder;
     const preferred = logs.filter(
       (log) => owners.prefers(log.state.shard) && this.mayHold(log, isWanted),
     );
     if (preferred.length > 0) {
-      this.wantedSinceMs.clear();
+      this.waitingSinceMs = null;
       return preferred;
     }
-    const now = clock.now();
-    const turnMs = POLLS_PER_TURN * pollMsForViewSize(owners.masters, null);
-    return logs.filter((log, distance) => {
-      if (owners.hintOf(log)?.hasPending === false) this.wantedSinceMs.delete(log);
-      if (!this.mayHold(log, isWanted)) return false;
-      const sinceMs = this.wantedSinceMs.get(log) ?? now;
-      this.wantedSinceMs.set(log, sinceMs);
-      const turns = distance + Math.min(EXTRA_TURNS_MAX, this.unread(log) / READS_PER_TURN);
-      return now - sinceMs >= turns * turnMs;
+    if (this.isLargeView) return this.shardsToHelp(isWanted);
+    return logs.filter((log) => this.mayHold(log, isWanted));
+  }
+
+  /** At most one shard, because each costs the reading of its log (rules/helping.ts). */
+  private shardsToHelp(isWanted: Choice): ShardLog[] {
+    const { owners, clock } = this.context;
+    if (this.helped !== null && this.mayHold(this.helped, isWanted)) return [this.helped];
+    if (owners.all?.pendingIn.length === 0) this.waitingSinceMs = null;
+    const logs = owners.byBacklog.filter((log) => this.mayHold(log, isWanted));
+    const log = shardToHelp(logs, owners.rank);
+    if (log === undefined) return [];
+    const { leased, pending } = owners.counts();
+    const waitMs = helperWaitMs(owners.rank, {
+      masters: owners.masters,
+      leased,
+      pending,
+      misses: this.misses,
+      shards: logs.length,
+      unread: this.unread(log),
     });
+    const now = clock.now();
+    this.waitingSinceMs ??= now;
+    return now - this.waitingSinceMs >= waitMs ? [log] : [];
   }
 
   /** Uses the local state, unless the shard's owner has reported a later position. */
@@ -240,6 +247,7 @@ export class Claims {
         leases.push(...outcome.leases);
       }
     }
+    if (leases.length > 0) this.misses = 0;
     return inStartOrder(leases);
   }
 
@@ -264,18 +272,29 @@ export class Claims {
     let open = count;
     for (const log of this.nearestFirst(logs)) {
       if (open <= 0) break;
-      const hint = this.context.owners.hintOf(log);
-      // Wait for a position that is known to exist, or a stale listing would cause a busy loop.
-      if (hint !== null && hint.number > log.state.number) await log.readUntil(hint.number);
-      else await log.refresh();
+      if (!(await this.catchUp(log))) continue;
       const held = claimable(log, open);
       if (held > 0) found.push(log);
       open -= held;
-      if (!this.isLargeView) continue;
-      if (held === 0) this.wantedSinceMs.clear();
-      break;
+      if (this.isLargeView) break;
     }
     return found;
+  }
+
+  /** Returns false if the shard's last item was claimed before its log was read. */
+  private async catchUp(log: ShardLog): Promise<boolean> {
+    const { owners } = this.context;
+    if (!owners.prefers(log.state.shard) && log !== this.helped) {
+      this.helped = log;
+      this.misses += 1;
+    }
+    const isEmptied = (): boolean => this.isLargeView && owners.hintOf(log)?.hasPending === false;
+    const number = owners.hintOf(log)?.number ?? 0;
+    // Wait for a position that is known to exist, or a stale listing would cause a busy loop.
+    if (number > log.state.number) await log.readUntil(number, isEmptied);
+    else await log.refresh();
+    this.waitingSinceMs = null;
+    return log.state.number >= number;
   }
 
   /**

@@ -121,7 +121,7 @@ export class Ledger {
     };
     const writer: Writer = { incarnation, view, members, selection: options.selection ?? 0 };
     this.#logs = Array.from({ length: shards }, (_, shard) => new ShardLog(context, shard, writer));
-    this.owners = new ShardOwners(this.#logs, { rank: this.#rank, size: this.#size });
+    this.owners = new ShardOwners(this.#logs, { rank: this.#rank, size: this.#size, view });
     this.inputs = new Selector(options, {
       log: ports.log,
       logs: this.#logs,

@@ -14,8 +14,9 @@ import {
   areShardsQuiet,
   sumOf,
   shardOwner,
-  prefersShard,
+  sharedShard,
   withUnreadPending,
+  type Place,
   type ViewSummary,
   type WorkReport,
 } from './rules/shard-owners.ts';
@@ -39,7 +40,12 @@ export class ShardOwners {
    */
   listing: ListingReport | undefined;
   private readonly logs: readonly ShardLog[];
-  private rank = 0;
+  /**
+   * See `sharedShard`. It stays when the rank changes, or the loss of one member would make all
+   * later ones read another log.
+   */
+  private readonly shared: number;
+  rank = 0;
   private size = 1;
   /**
    * The work reports by rank; null until a member reports in this view. Only root reads those of
@@ -55,7 +61,8 @@ export class ShardOwners {
   private isFenced = false;
   private totals: LedgerCounts | null = null;
 
-  constructor(logs: readonly ShardLog[], place: { readonly rank: number; readonly size: number }) {
+  constructor(logs: readonly ShardLog[], place: Place) {
+    this.shared = sharedShard(place, logs.length);
     this.logs = logs;
     this.reportedPositions = logs.map(() => 0);
     this.enterView(place);
@@ -71,11 +78,14 @@ export class ShardOwners {
 
   /**
    * Call this during a view change. No member updates its report then, and in a large view the
-   * useless reads that stale hints cause would delay the proof.
+   * useless reads that stale hints cause would delay the proof. A master goes on in the shards in
+   * which it already works.
    */
   forgetPending(): void {
     if (this.size <= MASTERS_INLINE_MAX) return;
-    this.summary &&= { ...this.summary, pendingIn: [] };
+    const isInUse = (shard: number): boolean =>
+      this.prefers(shard) || Number.isFinite(this.logs[shard]?.writtenAtMs);
+    this.summary &&= { ...this.summary, pendingIn: this.summary.pendingIn.filter(isInUse) };
   }
 
   fenced(): void {
@@ -91,8 +101,9 @@ export class ShardOwners {
     return shardOwner(shard, this.size) === this.rank;
   }
 
+  /** A master claims first in its own shards or, if it owns none, in one of another member. */
   prefers(shard: number): boolean {
-    return prefersShard(shard, { rank: this.rank, size: this.size, shards: this.logs.length });
+    return this.rank < this.logs.length ? this.isOwn(shard) : shard === this.shared;
   }
 
   /**
@@ -102,6 +113,12 @@ export class ShardOwners {
   get inOrder(): ShardLog[] {
     const first = this.rank % this.logs.length;
     return [...this.logs.slice(first), ...this.logs.slice(0, first)];
+  }
+
+  /** All shards. Those in which root reports pending items come first, by their backlog. */
+  get byBacklog(): ShardLog[] {
+    const reported = (this.summary?.pendingIn ?? []).flatMap((shard) => this.logs[shard] ?? []);
+    return [...new Set([...reported, ...this.inOrder])];
   }
 
   get own(): ShardLog[] {
@@ -178,8 +195,21 @@ export class ShardOwners {
       });
     const listing = completeListing(reports.map((report) => report?.listing)) ?? this.listing;
     this.listing = listing;
-    this.summary = { ...summarizeReports(reports, mail), ...(listing && { listing }) };
+    const summary = summarizeReports(reports, mail);
+    const pendingIn = [...new Set([...summary.pendingIn, ...this.unreported(reports)])];
+    this.summary = { ...summary, pendingIn, ...(listing && { listing }) };
     return { ...(this.totals === null ? {} : { totals }), all: this.summary };
+  }
+
+  /**
+   * The shards of a large view whose new owners are still reading them. If these counted as empty,
+   * the masters that work there would leave, and each would read another log.
+   */
+  private unreported(reports: readonly (WorkReport | null)[]): number[] {
+    if (this.size <= MASTERS_INLINE_MAX) return [];
+    return [...this.logs.keys()].filter(
+      (shard) => reports[shardOwner(shard, this.size)]?.home === undefined,
+    );
   }
 
   /** The latest summary of all members that this master has. */

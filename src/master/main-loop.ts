@@ -30,6 +30,8 @@ import { WorkPublisher } from './work-publisher.ts';
 const PROGRESS_MS = 500;
 /** Initial poll interval while a worker is idle or this master waits for a peer. */
 const WAITING_POLL_MS = 25;
+/** Longest poll interval in a large view while a worker waits for the inputs to be added. */
+const IMPORT_POLL_MS = 500;
 /** Tolerance for a timer that fires early. */
 const EARLY_MS = 10;
 /** Root's longest sleep, which bounds how long candidates and bells go unnoticed. */
@@ -223,10 +225,16 @@ export class MainLoop {
       return HEARTBEAT_MS;
     const isAwaited =
       this.isWaitingForPeers || (membership.rank === 0 && this.ledger.owners.hasIdleWorkers);
-    const mostMs = membership.rank === 0 ? beatMs : pollMs;
     const leastMs = Math.max(
       largeViewPollMsOf(membership),
       isAwaited ? WAITING_POLL_MS : BUSY_POLL_MS,
+    );
+    // News of the first items passes through root, their owner and root again, so backoff adds up.
+    const awaitsItems =
+      membership.peers.isLargeView && this.work.imports.awaitsOthers && this.work.hasFreeWorker;
+    const mostMs = Math.min(
+      membership.rank === 0 ? beatMs : pollMs,
+      awaitsItems ? Math.max(leastMs, IMPORT_POLL_MS) : Infinity,
     );
     return nextPollMs(this.backoff.waitedMs(now), { leastMs, mostMs });
   }

@@ -31,6 +31,8 @@ import { prefetchRegisters } from './parallel-reads.ts';
 const BATCH_MS = 250;
 /** Candidates that have passed wait at most this long for the probations of others [P-192]. */
 const PROBATIONS_MS_MAX = 5_000;
+/** In a large view, an urgent change waits at most this fraction of the TTL for them. */
+const PROBATIONS_SHARE = 1 / 3;
 /**
  * Each view costs a proof. After a change, further joins and leaves therefore wait this many times
  * its duration, and then share one change [P-192].
@@ -83,6 +85,7 @@ export class ViewChange {
   private readonly timing: string;
   private sinceMs: number | null = null;
   private joinSinceMs: number | null = null;
+  private hasProbations = false;
   private suspendedSinceMs: number | null = null;
   private readonly openedFromMs: number;
   /** When this view could first admit candidates. */
@@ -136,6 +139,7 @@ export class ViewChange {
     if (!isUrgent && this.isCoolingDown(now)) return false;
     this.sinceMs ??= now;
     if (this.awaitsLosses(now, members, this.sinceMs)) return false;
+    if (isUrgent && this.awaitsProbations(now, this.sinceMs)) return false;
     const turnMs = options.memberTtlMs * TURN_SHARE;
     if (peers.root !== null && now < this.sinceMs + turnOf(members, incarnation) * turnMs)
       return false;
@@ -157,6 +161,13 @@ export class ViewChange {
     return this.staying(members).some(
       (each) => each.silentForMs(now) > options.memberTtlMs - beatMs,
     );
+  }
+
+  /** A candidate that just misses a large view would cost all members another proof [P-192]. */
+  private awaitsProbations(now: number, sinceMs: number): boolean {
+    const { peers, options } = this.context.membership;
+    const mayWait = now - sinceMs < options.memberTtlMs * PROBATIONS_SHARE;
+    return peers.isLargeView && this.hasProbations && mayWait;
   }
 
   private staying(members: readonly MemberStatus[]): PeerRegister[] {
@@ -228,6 +239,7 @@ export class ViewChange {
     const { membership, mayJoin, mayJoinWithChange } = this.context;
     const { options, rank, view, clusterKey } = membership;
     const examination = this.context.examination();
+    this.hasProbations = false;
     if (rank !== 0 || examination === null || !mayJoinWithChange()) return [];
     await prefetchRegisters(membership.ports, this.candidates.registers);
     const candidates = this.candidates.poll(options.memberTtlMs);
@@ -237,6 +249,7 @@ export class ViewChange {
       candidates,
     );
     const { passed: joiners, isPending } = examination.review(fitting);
+    this.hasProbations = isPending;
     if (joiners.length === 0) {
       this.joinSinceMs = null;
       return [];

@@ -14,11 +14,12 @@
  */
 import { boundedText } from '../records/errors.ts';
 import type { Clock } from '../ports/clock.ts';
-import { REFUSED_INPUTS_LISTED } from '../records/limits.ts';
+import { MASTERS_INLINE_MAX, REFUSED_INPUTS_LISTED } from '../records/limits.ts';
 import { isFaultInjected } from '../records/fault-points.ts';
 import type { CorpusPort } from '../ports/corpus.ts';
 import type { EnteredJob, FoundInput, ScanEntry, ScanShare } from '../ports/inputs.ts';
 import { TextsDigest, rankOfName, type ListingReport } from '../records/items/input-share.ts';
+import { shardOf } from '../ledger/rules/ledger.ts';
 import type { NewItem } from '../ledger/rules/requests.ts';
 import type { WorkCounters } from './attempt.ts';
 import type { Ledger } from '../ledger/ledger.ts';
@@ -91,6 +92,8 @@ export class InputImport {
   /** The share to scan next. */
   private wanted: Share | null = null;
   private scanning: Promise<boolean> | null = null;
+  /** The number of masters among which the current scan is divided. */
+  private sharers = 1;
   private batch: FoundInput[] = [];
   private found = 0;
   /** True for a name that another master added and that the second scan here has not counted. */
@@ -307,6 +310,7 @@ export class InputImport {
     },
   ): Promise<void> {
     this.wanted = null;
+    this.sharers = scan.size;
     for await (const entry of this.context.corpus.scan(scan)) {
       if (scan.signal.aborted) return;
       await this.take(entry);
@@ -349,9 +353,11 @@ export class InputImport {
     const items = this.batch.map(newItemOf);
     this.batch = [];
     if (items.length === 0) return;
-    const { added, again } = await ledger.add(items, this.ending.signal);
-    counters.imported += added + again;
-    this.added += added;
+    for (const part of inWritingOrder(items, ledger, this.sharers)) {
+      const { added, again } = await ledger.add(part, this.ending.signal);
+      counters.imported += added + again;
+      this.added += added;
+    }
     await this.removeFailures(await this.corrected.withdrawFailed(items));
     nudge();
   }
@@ -409,6 +415,20 @@ export class InputImport {
     this.step({ kind: 'watch', watch: 'active' });
   }
 }
+
+/**
+ * Splits a batch by shard, so that the masters of a large view write to different shards at each
+ * moment. A master that wrote to all at once would hold their locks while it reads all their logs,
+ * and no other master could claim an item meanwhile.
+ */
+const inWritingOrder = (items: NewItem[], ledger: Ledger, sharers: number): NewItem[][] => {
+  const { rank, masters } = ledger.owners;
+  if (masters <= MASTERS_INLINE_MAX) return [items];
+  const shards = ledger.states().length;
+  return Array.from({ length: sharers }, (_, turn) =>
+    items.filter(({ item }) => shardOf(item, shards) % sharers === (rank + turn) % sharers),
+  );
+};
 
 /**
  * Describes the `count` items that earlier runs added. Their identities are loaded on first use.

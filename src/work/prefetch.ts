@@ -1,7 +1,7 @@
 /**
  * Decides how many leases a master claims before its workers need them: many while commands are
- * quick, and none while they are slow or few items are left, so that the last items go to whichever
- * master is free.
+ * quick, and none while they take far longer than a claim or few items are left, so that the last
+ * items go to whichever master is free.
  */
 import type { Clock } from '../ports/clock.ts';
 
@@ -9,6 +9,8 @@ import type { Clock } from '../ports/clock.ts';
 const BATCH_MS = { local: 300, server: 2_000 };
 /** The queue covers two batch intervals or the duration of this many claims, whichever is longer. */
 const CLAIMS_COVERED = 4;
+/** A worker waits for its claim on a server only if that costs less than this part of a command. */
+const CLAIM_SHARE = 1 / 100;
 const LEASES_MAX = 256;
 /** Limits the queue at first, because a few results say little about the other commands. */
 const LEASES_PER_RESULT = 16;
@@ -40,6 +42,8 @@ export class Prefetch {
   private results = 0;
   /** The average duration of commands, with outliers clamped. It sizes the lease queue. */
   private averageMs = 1_000;
+  /** The same without clamping, which tells commands of seconds from those of hours. */
+  private unclampedMs = 0;
   private claimMs = 0;
   private dequeuedAtMs = 0;
   private pausedUntilMs = Number.NEGATIVE_INFINITY;
@@ -52,7 +56,9 @@ export class Prefetch {
     this.results += 1;
     // One command of an hour must not outweigh the next hundred.
     const countedMs = Math.min(durationMs, 2 * this.horizonMs);
-    this.averageMs += (countedMs - this.averageMs) / Math.min(this.results, 16);
+    const weight = Math.min(this.results, 16);
+    this.averageMs += (countedMs - this.averageMs) / weight;
+    this.unclampedMs += (durationMs - this.unclampedMs) / weight;
   }
 
   noteClaim(durationMs: number): void {
@@ -76,8 +82,11 @@ export class Prefetch {
   /** True if the queued leases wait behind slow commands, while other masters could run them. */
   get isStuck(): boolean {
     const { clock, masters } = this.context;
-    const stuckMs = Math.max(STUCK_MS, STUCK_COMMANDS * this.averageMs);
-    return masters() > 1 && clock.now() - this.dequeuedAtMs >= stuckMs;
+    return masters() > 1 && clock.now() - this.dequeuedAtMs >= this.stuckMs;
+  }
+
+  private get stuckMs(): number {
+    return Math.max(STUCK_MS, STUCK_COMMANDS * this.averageMs);
   }
 
   /** The usual duration of a command; null until one has ended. */
@@ -98,15 +107,24 @@ export class Prefetch {
     return Math.max(2 * this.batchMs, CLAIMS_COVERED * this.claimMs);
   }
 
+  /** The leases that the workers need within the horizon. */
+  private get neededCount(): number {
+    const { workers, asksServer } = this.context;
+    const rounds = this.horizonMs / Math.max(this.averageMs, 1);
+    if (rounds >= 1) return workers * Math.floor(rounds);
+    const isClaimCostly = asksServer() && this.claimMs > CLAIM_SHARE * this.unclampedMs;
+    // A lease behind a longer command would only be released again.
+    return isClaimCostly && this.unclampedMs < this.stuckMs ? Math.ceil(workers * rounds) : 0;
+  }
+
   /** How many leases to hold in addition to those for free slots. */
   leaseCount(): number {
     const { clock, workers, masters, pending } = this.context;
     if (this.context.isDisabled) return 0;
     if (this.results === 0 || clock.now() < this.pausedUntilMs) return 0;
-    const enough = workers * Math.floor(this.horizonMs / Math.max(this.averageMs, 1));
     const lastCount = this.averageMs < HANDOVER_MS ? 0 : LAST_ROUNDS * workers * masters();
     const spare = Math.max(0, pending() - lastCount);
     const share = masters() === 1 ? Infinity : Math.floor(spare / (2 * masters()));
-    return Math.min(LEASES_MAX, LEASES_PER_RESULT * this.results, enough, share);
+    return Math.min(LEASES_MAX, LEASES_PER_RESULT * this.results, this.neededCount, share);
   }
 }

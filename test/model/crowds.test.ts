@@ -155,6 +155,36 @@ test("P-175: a proof queues few lock calls at a time, so that the ledger's calls
     assert.equal(Math.max(...counts), 4);
   }));
 
+/** A host whose first proof of the lock stalls for this long. */
+const stallingProof = (ports: MasterPorts, stallMs: number): MasterPorts => {
+  const anchor = ports.locks.anchor.bind(ports.locks);
+  let stall: Promise<void> | undefined;
+  ports.locks.anchor = async (...about) => {
+    await (stall ??= ports.clock.sleep(stallMs));
+    return anchor(...about);
+  };
+  return ports;
+};
+
+test('P-192: the eviction from a crowd waits for a slow probation, but not for one that hangs', () =>
+  inWorld(async (world) => {
+    const crowd = new Crowd(world, {
+      ...{ items: 1, itemMs: 600_000, options: { shards: 4 } },
+      around: (ports, client) =>
+        client < SIZE ? ports : stallingProof(ports, client === SIZE ? 10_000 : 600_000),
+    });
+    const founders = crowd.found(SIZE);
+    await crowd.told(founders, 'imported');
+    founders[LAST]?.master.kill();
+    const lostMs = world.now + DEFAULTS.memberTtlMs;
+    await world.sleep(DEFAULTS.memberTtlMs - 6_000);
+    crowd.join(2);
+    await crowd.told(founders.slice(0, 1), 'view');
+    const [view] = eventsOf(founders[0], 'view');
+    assert.deepEqual([view?.evicted.length, view?.joined.length], [1, 1]);
+    assert.ok(world.now - lostMs < DEFAULTS.memberTtlMs / 2, `${world.now - lostMs} ms`);
+  }));
+
 const ARRIVALS = isLong ? 50 : 15;
 
 test(`P-192: ${ARRIVALS} masters that come one after another make few views`, (context) =>

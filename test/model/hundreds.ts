@@ -80,11 +80,9 @@ export const runHundreds = (
     const pauseMs = longestPauseMs(starts);
     const pause = `longest pause in starts ${(pauseMs / 1000).toFixed(1)} s`;
     tell(`the surviving founders were ${(100 * busyShare).toFixed(1)} % busy; ${pause}`);
-    // Joiners whose probation ends late enter with a second view.
-    const views = eventsOf(founders[0], 'view');
-    assert.ok(views.length <= 2, `${views.length} view changes`);
-    assert.equal(views[0]?.evicted.length, lost);
-    assert.equal(views.flatMap(({ evicted }) => evicted).length, lost);
-    assert.equal(views.flatMap(({ joined }) => joined).length, joining);
+    assert.deepEqual(
+      eventsOf(founders[0], 'view').map(({ evicted, joined }) => [evicted.length, joined.length]),
+      [[lost, joining]],
+    );
     return { endedMs: world.now, busyShare, pauseMs };
   });

@@ -115,7 +115,7 @@ test('root says together what the members say', () => {
     word({ taken: 2 }),
   ];
   assert.deepEqual(summarizeReports(words, { calling: [2], mailed: true }), {
-    ...{ imported: true, hungry: 3, taken: 7, pendingIn: [0, 1, 4], failedIn: [1] },
+    ...{ imported: true, hungry: 3, taken: 7, pendingIn: [4, 0, 1], failedIn: [1] },
     ...{ failing: [1], calling: [2], mailed: true },
   });
   assert.equal(
@@ -158,5 +158,5 @@ test('P-148: the shards of a silent owner that were written since count as havin
     home: { ...counts, pendingIn: [5], failedIn: [] },
   };
   const assumed = withUnreadPending(report, [9, 4, 9, 5, 4, 4], { rank: 1, size: 2 });
-  assert.deepEqual(summarizeReports([assumed], { calling: [], mailed: false }).pendingIn, [3, 5]);
+  assert.deepEqual(summarizeReports([assumed], { calling: [], mailed: false }).pendingIn, [5, 3]);
 });

@@ -30,15 +30,20 @@ export const shardOwner = (shard: number, size: number): number => shard % size;
 export interface Place {
   readonly rank: number;
   readonly size: number;
-  readonly shards: number;
+  readonly view: number;
 }
 
+const GOLDEN_RATIO = (1 + Math.sqrt(5)) / 2;
+
+/** A fraction below 1. Those of any run of consecutive numbers lie about evenly apart. */
+export const spreadOf = (number: number): number => (number * GOLDEN_RATIO) % 1;
+
 /**
- * Whether a member prefers this shard for claims. It prefers its own shards or, if it owns none,
- * one of another member.
+ * The shard that a member prefers while it owns none. The view counts because masters that replace
+ * others one at a time all join with the same rank.
  */
-export const prefersShard = (shard: number, { rank, size, shards }: Place): boolean =>
-  shardOwner(shard, size) === rank % shards;
+export const sharedShard = ({ rank, view }: Place, shards: number): number =>
+  (rank + Math.floor(spreadOf(Math.max(0, view - 1)) * shards)) % shards;
 
 interface Sized {
   readonly size: number;
@@ -115,6 +120,15 @@ const RANKS_NAMED_MAX = 64;
 const inOrder = (numbers: Iterable<number>): number[] =>
   [...new Set(numbers)].sort((a, b) => a - b);
 
+/** Pending items per lease, which estimates how long the masters that work there need for them. */
+const backlogOf = ({ pending, leased }: OwnShardsReport): number => pending / (leased + 1);
+
+/** The shards with pending items, those of the owner with the largest backlog first. */
+const byBacklog = (homes: readonly OwnShardsReport[]): number[] => {
+  const sorted = homes.toSorted((a, b) => backlogOf(b) - backlogOf(a));
+  return [...new Set(sorted.flatMap(({ pendingIn }) => pendingIn))];
+};
+
 /** `reports` is indexed by rank, with null for a member that has not reported in this view. */
 export const summarizeReports = (
   reports: readonly (WorkReport | null)[],
@@ -122,15 +136,14 @@ export const summarizeReports = (
 ): ViewSummary => {
   const sum = (of: (report: WorkReport) => number): number =>
     reports.reduce((total, report) => total + (report === null ? 0 : of(report)), 0);
-  const shards = (of: (home: OwnShardsReport) => readonly number[]): number[] =>
-    inOrder(reports.flatMap((report) => (report?.home === undefined ? [] : of(report.home))));
+  const homes = reports.flatMap((report) => report?.home ?? []);
   const capacities = reports.flatMap((report) => report?.capacity ?? []);
   return {
     imported: reports.every((report) => report?.imported === true),
     hungry: sum(({ hungry = 0 }) => hungry),
     taken: sum(({ taken = 0, failing }) => (failing === true ? 0 : taken)),
-    pendingIn: shards(({ pendingIn }) => pendingIn),
-    failedIn: shards(({ failedIn }) => failedIn),
+    pendingIn: byBacklog(homes),
+    failedIn: inOrder(homes.flatMap(({ failedIn }) => failedIn)),
     failing: reports
       .flatMap((report, rank) => (report?.failing === true ? [rank] : []))
       .slice(0, RANKS_NAMED_MAX),

@@ -129,13 +129,13 @@ export class ShardReader {
 
   /**
    * Reads up to a number that is known to exist, and waits a bounded time for files that are not
-   * visible yet.
+   * visible yet. Stops early once the rest `isNeedless`.
    */
-  async readUntil(target: number): Promise<void> {
+  async readUntil(target: number, isNeedless?: () => boolean): Promise<void> {
     const { clock } = this.#context.ports;
     let sliceEnd = clock.now() + READ_SLICE_MS;
     if (target - this.state.number > FAR_TRANSACTIONS) await this.loadNewerSnapshot();
-    while (this.state.number < target) {
+    while (this.state.number < target && isNeedless?.() !== true) {
       await this.#readNext();
       const count = Math.min(PARALLEL_READS_MAX, target - this.state.number);
       if (isSequentialTooSlow(count, this.#readMs))

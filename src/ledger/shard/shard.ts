@@ -406,8 +406,8 @@ export class ShardLog {
     return this.#orFail(() => this.#reader.readListed());
   }
 
-  readUntil(number: number): Promise<void> {
-    return this.#orFail(() => this.#reader.readUntil(number));
+  readUntil(number: number, isNeedless?: () => boolean): Promise<void> {
+    return this.#orFail(() => this.#reader.readUntil(number, isNeedless));
   }
 
   async #orFail(read: () => Promise<void>): Promise<void> {
