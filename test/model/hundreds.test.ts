@@ -7,13 +7,15 @@ import { planFor, runHundreds } from './hundreds.ts';
 const PLAN = isLong
   ? planFor(256)
   : { masters: 24, lost: 3, joining: 5, items: 380, itemMs: 4_000 };
-/** The long plan's commands would last until 200 s even if no worker were ever idle. */
+/** The long plan's commands would last until about 200 s even if no worker were ever idle. */
 const LIFE_MS_MAX = isLong ? 240_000 : 200_000;
 const BUSY_SHARE_MIN = 0.9;
 const PAUSE_MS_MAX = 5_000;
 
 test(`${PLAN.masters} masters on as many hosts: begin, renew, lose ${PLAN.lost}, take ${PLAN.joining}, end`, async (context) => {
-  const { endedMs, pauseMs, busyShare } = await runHundreds(PLAN, (line) => context.diagnostic(line));
+  const { endedMs, pauseMs, busyShare } = await runHundreds(PLAN, (line) =>
+    context.diagnostic(line),
+  );
   assert.ok(endedMs < LIFE_MS_MAX, `ended after ${endedMs} ms`);
   assert.ok(busyShare >= BUSY_SHARE_MIN, `the workers were busy for ${busyShare} of the time`);
   assert.ok(pauseMs <= PAUSE_MS_MAX, `no command started for ${pauseMs} ms`);
