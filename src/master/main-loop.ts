@@ -225,13 +225,15 @@ export class MainLoop {
       return HEARTBEAT_MS;
     const isAwaited =
       this.isWaitingForPeers || (membership.rank === 0 && this.ledger.owners.hasIdleWorkers);
+    // Helpers that find logs changed restart their backoff, but a silent root has no news for them.
+    const { isLargeView, root } = membership.peers;
+    const isRootSilent = isLargeView && (root?.silentForMs(now) ?? 0) > 2 * beatMs;
     const leastMs = Math.max(
       largeViewPollMsOf(membership),
-      isAwaited ? WAITING_POLL_MS : BUSY_POLL_MS,
+      isAwaited && !isRootSilent ? WAITING_POLL_MS : BUSY_POLL_MS,
     );
     // News of the first items passes through root, their owner and root again, so backoff adds up.
-    const awaitsItems =
-      membership.peers.isLargeView && this.work.imports.awaitsOthers && this.work.hasFreeWorker;
+    const awaitsItems = isLargeView && this.work.imports.awaitsOthers && this.work.hasFreeWorker;
     const mostMs = Math.min(
       membership.rank === 0 ? beatMs : pollMs,
       awaitsItems ? Math.max(leastMs, IMPORT_POLL_MS) : Infinity,
