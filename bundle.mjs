@@ -102,7 +102,9 @@ const loadModules = (building, directory) =>
     if (path.includes('/generated/')) return { contents: await compiledLate(path, text) };
     // Programs and data are found beside the module that names them.
     const own = `new URL('${relative(directory, path)}', import.meta.url).href`;
-    return { contents: inAscii(text).replaceAll('import.meta.url', own) };
+    // This drops the comments, which a bundle would keep within classes. The bundle is indented again.
+    const { code } = await transform(text, { minifyWhitespace: true });
+    return { contents: inAscii(code).replaceAll('import.meta.url', own) };
   });
 
 const COMMON = {
