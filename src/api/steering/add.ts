@@ -1,5 +1,6 @@
 /** `add`: finds and checks the new items on this host, and then stores the request for them. */
 import { hostname } from 'node:os';
+import { RESIDENT_MARK } from '../../command/resident.ts';
 import { FlockstepError, refuseUsage } from '../../records/errors.ts';
 import type { ControlAdded } from '../../records/generated/control-added.ts';
 import { whyUnreadable } from '../../records/items/needs.ts';
@@ -110,6 +111,8 @@ export const addItems = async (
     refuseUsage('this job takes its items from an earlier step (--from): add them there');
   const stored = new StoredLogs();
   const target = await targetOf(steerable, stored);
+  if (host !== null && target.command.includes(RESIDENT_MARK))
+    refuseUsage('the items of this job are Python calls: add them in its script');
   const inputs = host === null ? null : await findInputs(target, host, steerable.say);
   const predicted = predictAdd(target.selector, inputs?.items ?? null, retryFailed);
   const recount = await countingQueued(steerable.directory, inputs?.items ?? null, retryFailed);

@@ -35,7 +35,7 @@ class Job:
         """One row for each ended item, as `pandas.DataFrame` takes them.
 
         `current` leaves out the items of earlier runs, and `unfinished` adds the open ones. A
-        call's `result` that is not plain JSON is a short text, unless `unpickle` is set, which
+        call's `result` that is not plain JSON is a summary, unless `unpickle` is set, which
         can run code that the directory holds.
         """
         flags = flags_of({"current": current, "all": unfinished})
@@ -66,6 +66,11 @@ def convert_call(row: dict[str, Any], store: Store | None) -> None:
         row["args"] = list(args)
         if row["status"] == "done" and row.get("pickle"):
             row["result"] = store.unpack(row["pickle"])
+        elif members := {
+            column.removeprefix("result."): value
+            for column, value in row.items() if column.startswith("result.") and value is not None
+        }:
+            row["result"] = members
     for column in INTERNAL:
         row.pop(column, None)
 

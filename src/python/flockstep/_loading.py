@@ -16,6 +16,7 @@ from collections.abc import Callable, Iterable, Iterator
 from typing import Any, Optional
 
 from ._fingerprint import Fingerprint
+from ._named_files import bound_arguments, file_stamps, unchanged
 from ._pickling import DEFINITIONS
 from ._sources import source_digests
 from ._store import Store
@@ -82,7 +83,9 @@ class Initialized:
         self._digests = {
             key: digest_of_data(value) for key, value in before.items() if key[1][:2] != "__"
         }
+        named = file_stamps(bound_arguments(loaded.function))
         loaded.function()
+        self.files = unchanged(named)
         self._after = {(owner, name): value for owner, name, value in loaded.variables()}
         self._assigned = [
             key for key, value in self._after.items()
@@ -111,6 +114,11 @@ class Loader:
         self._sources: dict[str, str] = {}
         self._initializer: str | None = None
         self._initialized: Initialized | BaseException | None = None
+
+    @property
+    def initial_files(self) -> dict[str, str]:
+        """The files that `initargs` name, as the initializer found them."""
+        return self._initialized.files if isinstance(self._initialized, Initialized) else {}
 
     def activate(self, name: str) -> Loaded:
         if self._active is not None:

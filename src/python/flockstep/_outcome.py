@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import contextlib
 import json
+import math
 import pickle
 import traceback
 from typing import Any
@@ -14,15 +15,39 @@ from typing import Any
 from ._calls import brief
 from ._errors import CallFailed, RemoteTraceback
 from ._pickling import dumps
-from ._store import Store, plain_json
+from ._store import PLAIN_VALUES_MAX, Store, plain_json
 
 SUMMARY_CHARACTERS_MAX = 300
+SUMMARY_DEPTH_MAX = 3
 
 
 def of_result(store: Store, value: object) -> dict[str, object]:
-    if plain_json(value) is not None:
+    if plain_json(value) is not None and fits_columns(value):
         return {"result": value}
-    return {"result": brief(value)[:SUMMARY_CHARACTERS_MAX], "pickle": store.pack(dumps(value))}
+    return {"result": summary_of(value), "pickle": store.pack(dumps(value))}
+
+
+def fits_columns(value: object) -> bool:
+    """Whether `Job.results` can rebuild the value. In a row, None also means an absent key."""
+    return not isinstance(value, dict) or all(
+        key.isidentifier() and each is not None and not isinstance(each, dict)
+        for key, each in value.items()
+    )
+
+
+def summary_of(value: Any, depth: int = 0) -> object:
+    """Plain JSON for tables, in which one numpy number or NaN must not empty the whole row."""
+    if plain_json(value) is not None:
+        return value
+    summary = value
+    if type(value).__module__ == "numpy" and getattr(value, "shape", None) == ():
+        if hasattr(value, "dtype") and value.dtype.kind in "biufU":
+            summary = value.item()
+    elif isinstance(value, dict) and len(value) < PLAIN_VALUES_MAX and depth < SUMMARY_DEPTH_MAX:
+        summary = {key: summary_of(each, depth + 1) for key, each in value.items()}
+    if isinstance(summary, float) and math.isnan(summary):
+        return None
+    return summary if plain_json(summary) is not None else brief(summary)[:SUMMARY_CHARACTERS_MAX]
 
 
 def of_error(store: Store, error: BaseException, trace: str) -> dict[str, object]:

@@ -12,11 +12,10 @@ import json
 import os
 import pickle
 import resource
-import stat
 import sys
 import traceback
 import urllib.parse
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterator
 from typing import Any
 
 if __name__ == "__main__":
@@ -30,25 +29,12 @@ if __name__ == "__main__":
 
 from flockstep import _outcome
 from flockstep._loading import InitializerFailed, Loader, Outdated
+from flockstep._named_files import bound_arguments, file_stamps, unchanged
 from flockstep._store import Store
 
 CHANNEL = 3
 # The exit statuses of a call, as cli/executor/outcomes.ts reads them.
 RETURNED, RAISED, HOST_FAILED = 0, 1, 69
-NAMED_FILES_MAX = 8
-
-
-def file_stamps(values: Iterable[object]) -> dict[str, str]:
-    """The size and time of the regular files that these arguments name."""
-    stamps: dict[str, str] = {}
-    for value in values:
-        if isinstance(value, (str, os.PathLike)) and len(stamps) < NAMED_FILES_MAX:
-            with contextlib.suppress(OSError, ValueError):
-                status = os.stat(value)
-                if stat.S_ISREG(status.st_mode):
-                    path = os.path.abspath(os.fsdecode(value))
-                    stamps[path] = f"{status.st_size} {status.st_mtime_ns}"
-    return stamps
 
 
 def flush_output() -> None:
@@ -92,7 +78,8 @@ class Worker:
             if isinstance(function, bytes):
                 function = self.loader.adopt(*pickle.loads(function))
             args, kwargs = self.unpack(arguments)
-            named = file_stamps([*args, *kwargs.values()])
+            named = file_stamps([*args, *kwargs.values(), *bound_arguments(function)])
+            initial = file_stamps(self.loader.initial_files)
             status, outcome = self.apply(function, args, kwargs)
         except Outdated:
             raise
@@ -100,8 +87,9 @@ class Worker:
             return HOST_FAILED, {**self.report(failure.__cause__ or failure), "initializer": True}
         except Exception as error:
             return HOST_FAILED, self.report(error)
-        # A file that the call has written is its output.
-        read = {path: stamp for path, stamp in file_stamps(named).items() if named[path] == stamp}
+        read = unchanged(named)
+        # The call has used the version that the initializer saw, even if there is a newer one.
+        read.update({path: self.loader.initial_files[path] for path in unchanged(initial)})
         if read:
             outcome["files"] = list(read.items())
         if loaded.is_edited:

@@ -1,6 +1,8 @@
 """What this executor does beyond the standard library's."""
 import concurrent.futures
+import functools
 import glob
+import math
 import os
 import subprocess
 import sys
@@ -99,6 +101,34 @@ class Calls(unittest.TestCase):
         step("2", "all", "b", "B2", "b")
         rows = flockstep.open().results(current=True)
         self.assertEqual([(row["input"], row["result"]) for row in rows], [("read('b')", "B2")])
+
+    def test_the_files_of_a_partial_and_of_initargs_are_watched(self):
+        def load(path):
+            os.environ["MODEL"] = lines(path)[0]
+
+        def read(path):
+            note("ran")
+            return os.environ["MODEL"] + lines(path)[0]
+
+        options = {"workers": 1, "rerun": "changed", "initializer": load, "initargs": ["model"]}
+        write("model", "m")
+        for file, text, result in [
+            ("data", "d", "md"), ("data", "DD", "mDD"), ("model", "MM", "MMDD"), ("x", "", "MMDD")
+        ]:
+            write(file, text)
+            with flockstep.Executor(**options) as pool:
+                self.assertEqual(pool.submit(functools.partial(read, path="data")).result(), result)
+        self.assertEqual(len(lines("ran")), 3)
+
+    def test_every_dictionary_has_its_columns_and_is_unpickled(self):
+        others = [0.5, math.inf, None, {"a": 1}, (1,), {"a": "x" * 2900}]
+        values = [{"n": n, "other": other} for n, other in enumerate(others)]
+        with flockstep.Executor(workers=1) as pool:
+            self.assertEqual(list(pool.map(dict, values)), values)
+        rows = {row["result.n"]: row["result"] for row in flockstep.open().results(unpickle=True)}
+        self.assertEqual(rows, dict(enumerate(values)))
+        added = subprocess.run(["flockstep", "add", ":::", "9"], capture_output=True, text=True)
+        self.assertIn("are Python calls", added.stderr)
 
     def test_a_module_that_is_edited_meanwhile_is_loaded_again_or_reported(self):
         write("edited.py", "def get(): return 1")
