@@ -190,7 +190,14 @@ export const readFilePart = (path: string, offset: number, length: number): Uint
     const status = fstatSync(descriptor);
     if (!status.isFile()) throw notRegular(path);
     const bytes = Buffer.allocUnsafe(Math.max(0, Math.min(length, status.size - offset)));
-    return bytes.subarray(0, readSync(descriptor, bytes, 0, bytes.length, offset));
+    let filled = 0;
+    // A read may return fewer bytes than the file has, and callers take a short part for its end.
+    while (filled < bytes.length) {
+      const count = readSync(descriptor, bytes, filled, bytes.length - filled, offset + filled);
+      if (count === 0) break;
+      filled += count;
+    }
+    return bytes.subarray(0, filled);
   });
 
 /**

@@ -33,13 +33,13 @@ interface End {
   readonly isAll: boolean;
 }
 
-/** Reads only the end of the file. Returns no bytes if the file is gone. */
-const endOf = (path: string, bytesMax: number): End => {
+/** Reads only the end of the file. Null if it cannot be opened. */
+const endOf = (path: string, bytesMax: number): End | null => {
   let descriptor: number;
   try {
     descriptor = openSync(path, constants.O_RDONLY | constants.O_NOFOLLOW);
   } catch {
-    return { bytes: new Uint8Array(), isAll: true };
+    return null;
   }
   try {
     const bytes = Buffer.alloc(bytesMax);
@@ -51,8 +51,9 @@ const endOf = (path: string, bytesMax: number): End => {
   }
 };
 
-const lastLineIn = (path: string, isWhole: boolean): string => {
-  const { bytes, isAll } = endOf(path, TAIL_BYTES);
+type ReadEnd = (sha256: string, bytesMax: number) => End;
+
+const lastLineIn = ({ bytes, isAll }: End, isWhole: boolean): string => {
   if (!isWhole) return lastLineOfCut(bytes);
   return isAll ? lastLine(Buffer.from(bytes).toString('utf8')) : lastLineOfTail(bytes);
 };
@@ -67,25 +68,32 @@ const wholeLineOfCut = (kept: Uint8Array): string | null =>
   wholeLineOf({ bytes: tailOf(kept) ?? new Uint8Array(), isAll: false });
 
 /** The uncut last line of standard output; null if it was not kept whole, or is too long. */
-const wholeLastLine = (root: string, { stdout }: Result): string | null => {
+const wholeLastLine = (readEnd: ReadEnd, { stdout }: Result): string | null => {
   const { file, sha256, truncated } = stdout;
   if (file === undefined) {
     const bytes = inlineBytesOf(stdout);
     return truncated ? wholeLineOfCut(bytes) : wholeLineOf({ bytes, isAll: true });
   }
-  const path = join(root, outputLayout.file(file.sha256));
-  const end = endOf(path, TAIL_BYTES);
+  const end = readEnd(file.sha256, TAIL_BYTES);
   if (file.sha256 !== sha256) return wholeLineOfCut(end.bytes);
-  return wholeLineOf(end) ?? wholeLineOf(endOf(path, OBJECT_BYTES_MAX));
+  return wholeLineOf(end) ?? wholeLineOf(readEnd(file.sha256, OBJECT_BYTES_MAX));
 };
 
 /**
  * Takes the line from the record, or from the end of the separate file that holds a long output.
  */
 export class LastLines {
+  /** Whether a line was taken as empty because its file could not be opened. */
+  hasMissedFile = false;
   private readonly root: string;
   private readonly readsFiles: boolean;
   private readonly readsFields: boolean;
+
+  private readonly readEnd: ReadEnd = (sha256, bytesMax) => {
+    const end = endOf(join(this.root, outputLayout.file(sha256)), bytesMax);
+    this.hasMissedFile ||= end === null;
+    return end ?? { bytes: new Uint8Array(), isAll: true };
+  };
 
   constructor(root: string, readsFiles = true, readsFields = false) {
     this.root = root;
@@ -96,11 +104,11 @@ export class LastLines {
   of(result: Result): string {
     const { file, sha256 } = summaryStreamOf(result);
     if (!this.readsFiles || file === undefined) return lastLineOfResult(result);
-    return lastLineIn(join(this.root, outputLayout.file(file.sha256)), file.sha256 === sha256);
+    return lastLineIn(this.readEnd(file.sha256, TAIL_BYTES), file.sha256 === sha256);
   }
 
   fieldsOf(result: Result): readonly ResultField[] {
-    return this.readsFields ? fieldsOf(wholeLastLine(this.root, result) ?? '') : [];
+    return this.readsFields ? fieldsOf(wholeLastLine(this.readEnd, result) ?? '') : [];
   }
 }
 

@@ -4,6 +4,7 @@ import { endingsBetween, type Ending } from '../ledger/endings.ts';
 import { maybeMentioning, maybeNamed, maybeWithLastPart } from '../ledger/rules/item-search.ts';
 import type { ShardState } from '../ledger/rules/ledger.ts';
 import { hasResult } from '../ledger/rules/selection.ts';
+import { readRepublished } from '../ledger/selection/published-names.ts';
 import { readSources } from '../ledger/selection/source-catalog.ts';
 import type { LedgerPorts } from '../ledger/types.ts';
 import { nameDigest } from '../records/items/item-key.ts';
@@ -123,5 +124,6 @@ export const rowsForQueries = async (
   if (others.length > 0) search.addFitting(others);
   const rows = [...search.rows];
   if (queries.some((query) => findAmong(rows, query).length > 1)) search.addNamesakes();
-  return [...search.builder.finish(false, roots).rows()];
+  const republished = await readRepublished(ports.directory, epoch);
+  return [...search.builder.finish(false, roots, republished).rows()];
 };

@@ -17,7 +17,7 @@ import type { ItemResult, ResultsOptions } from './item-result.ts';
 import { ListingBuilder, type Listing } from './listing.ts';
 import { mayHaveNamesakes } from './namesakes.ts';
 import { endedResult, resultOf, ResultRows } from './rows.ts';
-import { readStoredListing, storeListing } from './stored-listing.ts';
+import { outlineOf, readStoredListing, storeListing } from './stored-listing.ts';
 
 type Choice = (items: ItemTable) => Iterable<readonly [string, ItemState]>;
 
@@ -169,7 +169,13 @@ const readFailed = async (job: JobReader, options: ListOptions): Promise<Reading
 export const listingOfJob = async (job: JobReader, options: ListOptions): Promise<Listing> => {
   const { fields = false, unfinished = false, mentioning } = options;
   const { roots } = await readSources(job.ports, job.view.epoch);
-  const needed = { roots, fields, unfinished: unfinished || options.alsoOpen !== undefined };
+  const outline = outlineOf(options.output);
+  const needed = {
+    roots,
+    outline,
+    fields,
+    unfinished: unfinished || options.alsoOpen !== undefined,
+  };
   const usesStored = options.onTransaction === undefined && options.ignoresStored !== true;
   // These change without a transaction, which a stored listing would not notice.
   const republished = await readRepublished(job.directory, job.view.epoch);
@@ -190,9 +196,11 @@ export const listingOfJob = async (job: JobReader, options: ListOptions): Promis
     !rows.omitted.has('record') &&
     !reading.isCommitting &&
     !(unfinished && states.some(({ leased }) => leased.size > 0));
-  if (isWhole && isFinal && builder.count >= (options.storedRowsMin ?? STORED_ROWS_MIN))
+  const isLarge = builder.count >= (options.storedRowsMin ?? STORED_ROWS_MIN);
+  if (isWhole && isFinal && isLarge && outline === outlineOf(options.output))
     await storeListing(job, listing, {
       roots,
+      outline,
       shards: reading.ends,
       fields: !rows.omitted.has('fields'),
       unfinished: unfinished || states.length === 0,

@@ -88,7 +88,7 @@ interface Source {
 
 export class ResultRows {
   readonly records: ResultRecords;
-  /** What some row lacks: because an option was off, or because its record was not visible. */
+  /** What some row lacks: because an option was off, or because a file was not visible. */
   readonly omitted = new Set<'lastLines' | 'fields' | 'record'>();
   readonly #options: ResultsOptions;
   readonly #lastLines: LastLines;
@@ -124,6 +124,8 @@ export class ResultRows {
     const row = endedResult(ended);
     const lastLine = path === null ? row.lastLine : this.#lastLineOf(ended, source);
     const fields = path === null ? [] : this.#fieldsOf(ended, source);
+    const lacksEnding = ended.status === 'done' && ended.ending === undefined;
+    if (lacksEnding || this.#lastLines.hasMissedFile) this.omitted.add('record');
     Object.assign(row, { lastLine, path });
     return this.#options.fields === true ? { fields, ...row } : row;
   }

@@ -5,12 +5,12 @@
  *   contents      compressed JSON: the marks, the samples, and the sizes of each run's blocks
  *   blocks        of all runs, as sorted-rows.ts makes them
  *
- * The file is used only while no shard has a later transaction, and only if all its bytes fit their
- * digest. A failure to read or to write it is no error.
+ * The file is used only while no shard has a later transaction and the output has the same outline,
+ * and only if all its bytes fit their digest. A failure to read or to write it is no error.
  */
 import { createHash } from 'node:crypto';
-import { statSync } from 'node:fs';
-import { dirname } from 'node:path';
+import { readdirSync, statSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import { deflateRawSync, inflateRawSync } from 'node:zlib';
 import { listInJob } from '../../ledger/selection/selections.ts';
 import { contentDigest } from '../../records/content.ts';
@@ -23,6 +23,7 @@ import {
   SNAPSHOT_BYTES_MAX,
   TRANSACTION_BYTES_MAX,
 } from '../../records/limits.ts';
+import { isTableName, outputLayout } from '../../records/output-layout.ts';
 import type { Sources } from '../../records/record-kinds.ts';
 import { highestNumber, segmentStart, TRANSACTION_NAME } from '../../records/segment.ts';
 import type { JobReader } from '../open.ts';
@@ -36,10 +37,28 @@ interface Contents extends Required<Pick<ListingParts, 'marks' | 'samples'>> {
 /** What a listing holds, or what a reader needs of it. */
 export interface Scope extends Pick<StoredListing, 'fields' | 'unfinished'> {
   readonly roots: Sources['roots'];
+  readonly outline: string;
 }
 
-const basisOf = ({ roots }: Scope): string =>
-  contentDigest(Buffer.from(JSON.stringify([ROW_KEYS, roots])));
+/**
+ * The names in `results/` and `failures/`, and the sizes of the tables. Rows depend on them, and they
+ * change without a transaction, for example while the output directory is being copied.
+ */
+export const outlineOf = (output: string): string => {
+  const entriesOf = (folder: string): unknown => {
+    try {
+      return readdirSync(join(output, folder))
+        .toSorted()
+        .map((name) => [name, isTableName(name) ? statSync(join(output, folder, name)).size : 0]);
+    } catch {
+      return null;
+    }
+  };
+  return JSON.stringify([outputLayout.results, outputLayout.failures].map(entriesOf));
+};
+
+const basisOf = ({ roots, outline }: Scope): string =>
+  contentDigest(Buffer.from(JSON.stringify([ROW_KEYS, roots, outline])));
 
 const isUnchanged = ({ directory, view }: JobReader, shards: StoredListing['shards']): boolean =>
   shards.every(({ segment, number, last }, shard) => {

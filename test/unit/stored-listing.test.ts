@@ -1,0 +1,124 @@
+/** Readers of a job give the right rows although something has changed without a transaction. */
+import assert from 'node:assert/strict';
+import fs, { appendFileSync, mkdirSync } from 'node:fs';
+import { syncBuiltinESMExports } from 'node:module';
+import { dirname, join } from 'node:path';
+import { test, type TestContext } from 'node:test';
+import { readFilePart } from '../../src/fs/read.ts';
+import { rowsForQueries } from '../../src/job/named-items.ts';
+import { findResults } from '../../src/job/results/item-query.ts';
+import { listingOfJob } from '../../src/job/results/job-listing.ts';
+import { keyOfName } from '../../src/ledger/selection/published-names.ts';
+import { contentDigest } from '../../src/records/content.ts';
+import { sealRecord } from '../../src/records/envelope.ts';
+import { layout } from '../../src/records/layout.ts';
+import { outputLayout, tableName } from '../../src/records/output-layout.ts';
+import { buildResult, type Result } from '../../src/records/result.ts';
+import { noResult } from '../../src/work/attempt.ts';
+import { temporaryDirectory } from '../support/fs.ts';
+import { JobHistory } from '../support/job-history.ts';
+import { claimSome, EPOCH, itemOf, someResult } from '../support/ledger-world.ts';
+
+const LINE = '{"x":1}';
+const STREAM = { bytes: LINE.length, sha256: contentDigest(Buffer.from(LINE)) };
+const TABLE = `results/${tableName(EPOCH, 'a'.repeat(16))}`;
+const INPUT = { name: 'a', bytes: 1, parent: null, adopted: true };
+
+const scene = async (t: TestContext) => {
+  const output = temporaryDirectory(t);
+  const history = new JobHistory(1);
+  history.create();
+  await history.takeOver(false);
+  t.after(() => history.kill());
+  const append = (path: string, bytes: Uint8Array | string): void => {
+    mkdirSync(dirname(join(output, path)), { recursive: true });
+    appendFileSync(join(output, path), bytes);
+  };
+  const rows = async (fields = false) => {
+    const options = { output, dir: output, fields, storedRowsMin: 0 };
+    return [...(await listingOfJob(await history.reader(output), options)).rows()];
+  };
+  return { history, append, rows };
+};
+
+const leaseNew = async ({ ledger }: JobHistory, index: number) => {
+  await ledger.add([{ ...INPUT, item: itemOf(index) }]);
+  const [lease] = await claimSome(ledger, 1);
+  assert.ok(lease !== undefined);
+  return lease;
+};
+
+/** Returns the record, which is not in the output directory yet. */
+const finishOne = async (history: JobHistory, kept: Partial<Result['stdout']>): Promise<Buffer> => {
+  const lease = await leaseNew(history, 0);
+  const blank = buildResult({ epoch: EPOCH, lease, files: [], result: noResult(lease, 1) });
+  const { digest: _, ...result } = JSON.parse(Buffer.from(blank).toString()) as Result;
+  const stdout = { ...result.stdout, ...STREAM, ...kept };
+  const record = Buffer.from(sealRecord({ ...result, stdout }));
+  const sealed = record.toString().trimEnd();
+  await history.ledger.beginCommit(lease, contentDigest(record), { sealed });
+  await history.ledger.finishCommit(lease);
+  return record;
+};
+
+test('a listing is not used once the rest of a table has arrived', async (t) => {
+  const { history, append, rows } = await scene(t);
+  const record = await finishOne(history, { text: LINE });
+  append(TABLE, record.subarray(0, 100));
+  await rows();
+  append(TABLE, record.subarray(100));
+  assert.equal((await rows())[0]?.path, TABLE);
+});
+
+test('a listing is stored only when the file of a long output can be read', async (t) => {
+  const { history, append, rows } = await scene(t);
+  append(TABLE, await finishOne(history, { truncated: true, file: STREAM }));
+  await rows(true);
+  append(outputLayout.file(STREAM.sha256), LINE);
+  const [row] = await rows(true);
+  assert.deepEqual([row?.lastLine, row?.fields?.length], [LINE, 1]);
+  assert.ok(history.world.files.has(layout.listing(EPOCH)));
+});
+
+test('endings that are put back from a copy appear in the listing', async (t) => {
+  const { history, rows } = await scene(t);
+  const { ledger, world } = history;
+  const saved = () => [...world.files].filter(([path]) => path.includes('/endings-'));
+  for (let index = 0; index < 200 && saved().length === 0; index++) {
+    await ledger.complete(await leaseNew(history, index), someResult);
+    ledger.compact(true);
+  }
+  await history.kill();
+  const copies = [...world.files].filter(([path]) => /\/(endings|retired|1)-/.test(path));
+  for (const [path] of copies) world.files.delete(path);
+  assert.ok((await rows()).some(({ durationMs }) => durationMs === null));
+  for (const [path, file] of copies) world.files.set(path, file);
+  assert.ok((await rows()).every(({ durationMs }) => durationMs !== null));
+});
+
+test('a name that has returned to an earlier content means that content', async (t) => {
+  const { history } = await scene(t);
+  const { ledger, world, states } = history;
+  await ledger.add([1, 2].map((at) => ({ ...INPUT, item: itemOf(at), watchedNs: `${at}` })));
+  world.directories.add(layout.republished(EPOCH));
+  history.write(`${layout.republished(EPOCH)}/${keyOfName('a')}.3.${itemOf(1)}`, Buffer.of());
+  const rows = await rowsForQueries(history.ports(), { epoch: EPOCH, states }, ['a']);
+  assert.equal(findResults(rows, 'a')[0]?.item, itemOf(1));
+});
+
+test('a short read is not taken for the end of a table', (t) => {
+  const path = join(temporaryDirectory(t), 'table');
+  appendFileSync(path, '0123456789');
+  const { readSync } = fs;
+  type Read = [descriptor: number, bytes: Buffer, at: number, length: number, position: number];
+  const { mock } = t.mock.method(fs, 'readSync', (...[descriptor, bytes, at, , position]: Read) =>
+    readSync(descriptor, bytes, at, 1, position),
+  );
+  syncBuiltinESMExports();
+  try {
+    assert.deepEqual(readFilePart(path, 2, 100), Buffer.from('23456789'));
+  } finally {
+    mock.restore();
+    syncBuiltinESMExports();
+  }
+});
