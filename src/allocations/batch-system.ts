@@ -76,6 +76,8 @@ export type Requeue = 'requeued' | 'forbidden' | number;
 export interface BatchSystem {
   readonly name: Submission['system'];
   readonly script: ScriptSyntax;
+  /** Cancelling a waiting batch job does not release those that wait for it. */
+  readonly losesDependents?: true;
   /** Whether this host has the commands of this batch system. Never asks a server. */
   isInstalled(): boolean;
   /** Throws E_USAGE for an option that contradicts one batch job for each node, or the items' needs. */

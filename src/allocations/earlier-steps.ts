@@ -1,6 +1,6 @@
 /**
  * What the batch jobs of a step wait for. Where they can, they wait in the queue behind those of the
- * earlier steps, because the batch system releases them however those end. Otherwise the step has no
+ * earlier steps, if the batch system releases them however those end. Otherwise the step has no
  * batch job, and the earlier step asks for them later (later-steps.ts).
  */
 import type { RealDirectory } from '../fs/directory.ts';
@@ -35,6 +35,7 @@ const awaitedIn = async (
   if (earlier?.isClosed === false) {
     if (await earlier.isPaused()) return null;
     const jobs = await earlier.system.queue(earlier.record);
+    if (jobs.length > 0 && earlier.system.losesDependents === true) return null;
     const isSameQueue = (['system', 'cluster', 'user'] as const).every(
       (key) => earlier.record[key] === record[key],
     );

@@ -87,7 +87,13 @@ const reconcileEach = async (
 export const startLaterSteps = async (directory: RealDirectory): Promise<string[]> =>
   reconcileEach(await laterSteps(directory), async ({ submission }) => {
     if (!(await submission.isOwedNodes())) return null;
-    return (await submission.tickets.read()).last === 0 ? { atLeast: Infinity } : {};
+    if ((await submission.tickets.read()).last > 0) return {};
+    if (!(await submission.isOvertaken())) return { atLeast: Infinity };
+    // Its command may be outdated. Left open, it would hold back the steps after it.
+    const code = 'E_INTERRUPTED';
+    const text = 'a later run has taken the place of the submitted step';
+    await submission.end({ batchJob: '', exitCode: ERRORS[code].exitCode, code, text });
+    return null;
   });
 
 /** Call this before the batch jobs of a paused job are cancelled, which would release those behind them. */

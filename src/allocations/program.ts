@@ -1,5 +1,5 @@
 /** Runs the commands of a batch system. */
-import { accessSync, constants } from 'node:fs';
+import { accessSync, constants, existsSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { Child } from '../fs/process/child.ts';
 import { boundedText, errnoOf, FlockstepError, messageOf } from '../records/errors.ts';
@@ -74,6 +74,8 @@ export const runProgram = async (
         isRefusal: startError !== null,
       } satisfies ProgramFailure,
     });
+  if (startError !== null && directory !== undefined && !existsSync(directory))
+    throw failure(`its working directory ${directory} does not exist`);
   if (startError !== null)
     throw failure(errnoOf(startError) === 'ENOENT' ? 'not found in PATH' : messageOf(startError));
   const said = causeIn(child.stderrTail, program);

@@ -27,7 +27,7 @@ export const outputDigest = (record: Result | null, output: string): string => {
     return [
       path,
       'link',
-      file.target.startsWith('/') ? [record?.item, record?.token] : file.target,
+      file.target.startsWith('/') ? [record?.epoch, record?.item, record?.token] : file.target,
     ];
   });
   const digest = createHash('sha256');

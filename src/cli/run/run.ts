@@ -209,6 +209,16 @@ interface MasterHooks {
   readonly isEmbedded?: boolean;
 }
 
+const partToPrint = (settings: Settings, outcome: MasterOutcome): 'whole' | 'failure' | 'line' => {
+  // A master that never joined a view reports as the root, unless it was given another rank.
+  const rank = outcome.rank ?? settings.master.rank ?? 0;
+  // A root that left or was dropped does not print the report; the root at the end of the job does.
+  const isLastRoot = rank === 0 && outcome.othersGoOn !== true;
+  // A joined master has its own batch job, whose log would otherwise stay empty.
+  const others = settings.master.join === undefined ? 'failure' : 'line';
+  return isLastRoot ? 'whole' : others;
+};
+
 const runOne = async (
   settings: Settings,
   { outputs: requested, flags }: RequestedOutput,
@@ -269,19 +279,16 @@ const runOne = async (
   endSuspensions();
   figures?.end(outcome.summary?.campaign);
   await notes.end(outcome);
+  // An export may take long, and `wait` soon gives up on a step that has no batch job.
+  const handsOver = flags.allocation === undefined || outcome.error === null;
+  const handedOver = handsOver ? await handOverToLaterSteps(settings.dir) : [];
   await endedItems?.end();
   await outputs?.end(outcome.exitCode);
   progress.finish();
-  if (flags.allocation === undefined) await handOverToLaterSteps(settings.dir);
+  for (const message of handedOver) await printMessage(message);
   const elapsedMs = performance.now() - startedMs;
   const report = reportOf(outcome, { run: settings.master.run, elapsedMs });
-  // A master that never joined a view reports as the root, unless it was given another rank.
-  const rank = outcome.rank ?? settings.master.rank ?? 0;
-  // A root that left or was dropped does not print the report; the root at the end of the job does.
-  const isLastRoot = rank === 0 && outcome.othersGoOn !== true;
-  // A joined master has its own batch job, whose log would otherwise stay empty.
-  const others = settings.master.join === undefined ? 'failure' : 'line';
-  return conclude(settings, report, { part: isLastRoot ? 'whole' : others, monitoring });
+  return conclude(settings, report, { part: partToPrint(settings, outcome), monitoring });
 };
 
 const runMany = async (

@@ -7,7 +7,6 @@ import { errorOf, problemsBefore } from '../../steps/problems.ts';
 import type { StepOptions } from '../../steps/step.ts';
 import type { Parsed } from '../flags/parse.ts';
 import { isExploring } from '../flags/unused.ts';
-import { printMessage } from '../output.ts';
 
 /** The limits of the schema. */
 const JOBS_MAX = 64;
@@ -51,11 +50,13 @@ export const withEarlierSteps = async (
   };
 };
 
-export const handOverToLaterSteps = async (dir: string): Promise<void> => {
+/** Resolves to the messages for the user. */
+export const handOverToLaterSteps = async (dir: string): Promise<string[]> => {
   try {
-    for (const line of await startLaterSteps(openCoordinationForReading(dir)))
-      await printMessage(`flockstep: ${line}\n`);
+    const lines = await startLaterSteps(openCoordinationForReading(dir));
+    return lines.map((line) => `flockstep: ${line}\n`);
   } catch {
     // The directory cannot be used, which the master has reported.
+    return [];
   }
 };

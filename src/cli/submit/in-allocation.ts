@@ -299,7 +299,8 @@ export const inAllocation = async (parsed: Parsed): Promise<number> => {
     return 0;
   }
   const exitCode = await runIn(new Allocation(own, values), parsed);
-  await handOverToLaterSteps(own.submission.directory.root);
+  for (const message of await handOverToLaterSteps(own.submission.directory.root))
+    await printMessage(message);
   return exitCode;
 };
 

@@ -1,0 +1,60 @@
+/** Steps whose earlier job, or whose own directory, changes before they run. Slurm is imitated. */
+import assert from 'node:assert/strict';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { awaitedBy } from '../../src/allocations/earlier-steps.ts';
+import { runProgram } from '../../src/allocations/program.ts';
+import { StoredSubmission } from '../../src/allocations/submission.ts';
+import { pbs } from '../../src/allocations/systems/pbs.ts';
+import { openCoordinationForReading } from '../../src/fs/open.ts';
+import { temporaryDirectory } from '../support/fs.ts';
+import { setUp } from './submit-place.ts';
+
+test('a plain run submits the steps behind it, except one that has been run since', (context) => {
+  const { run, lines } = setUp(context);
+  run(`set -e; trap 'touch go' EXIT
+    flockstep run --output a --workers 2 -- sh -c 'touch up; until [ -e {} ]; do sleep 0.2; done' ::: up go &
+    until [ -e up ]; do sleep 0.2; done
+    flockstep submit --from a --output b -- echo old
+    flockstep submit --from b --gather --output c -- sh -c 'cat {}/*/stdout >ran'
+    flockstep run --from a --output b -- sh -c 'touch begun; echo new' &
+    until [ -e begun ]; do sleep 0.2; done
+    touch go; wait`);
+  assert.equal(lines('queue').length, 1);
+  run('begin $(cut -d"|" -f1 queue) && flockstep wait b && flockstep wait c');
+  assert.deepEqual(lines('ran'), ['new', 'new']);
+});
+
+test('a step waits behind queued batch jobs on Slurm, but not on PBS', async (context) => {
+  const { root, run } = setUp(context);
+  run('flockstep submit --output a -- echo ::: x && flockstep submit --from a --output b -- ls');
+  const open = (name: string): Promise<StoredSubmission | null> =>
+    StoredSubmission.open(openCoordinationForReading(join(root, name, '.flockstep')));
+  const [first, second] = [await open('a'), await open('b')];
+  assert.ok(first !== null && second !== null);
+  const queued = { id: '1', state: 'waiting', reason: '', isStuck: false, startsAt: '' };
+  for (const [system, awaited] of [
+    [first.system, ['1']],
+    [pbs, null],
+  ] as const) {
+    Object.assign(first, { system: { ...system, queue: () => Promise.resolve([queued]) } });
+    assert.deepEqual(await awaitedBy(second, () => Promise.resolve(first)), awaited);
+  }
+});
+
+test('a link out of a result counts as other output once its job was made anew', (context) => {
+  const { run, lines } = setUp(context);
+  for (const word of ['old', 'new'])
+    run(`set -e; rm -rf a; echo ${word} >data
+      flockstep run --output a -- sh -c 'ln -s "$PWD"/{} {out}/link' ::: data
+      flockstep run --from a --output b -- sh -c 'cat {}/link >>ran'`);
+  assert.deepEqual(lines('ran'), ['old', 'new']);
+});
+
+test('a removed directory of submit is not taken for a missing program', async (context) => {
+  const directory = join(temporaryDirectory(context), 'removed');
+  await assert.rejects(
+    runProgram(['true'], { environment: process.env, directory, timeoutMs: 60_000 }),
+    /removed does not exist/,
+  );
+});
