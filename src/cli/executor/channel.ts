@@ -3,6 +3,7 @@
  * line is a JSON list of messages. The package comes with its runtime, so they have no version.
  */
 import { Socket } from 'node:net';
+import { jsonText } from '../../text/format.ts';
 import { forEachLine } from '../../words/lines.ts';
 import type { Doubt, Outcome } from './outcomes.ts';
 
@@ -65,7 +66,6 @@ export class Channel {
 
   private flush(): void {
     const messages = this.unsent.splice(0);
-    if (messages.length > 0 && this.socket.writable)
-      this.socket.write(`${JSON.stringify(messages)}\n`);
+    if (messages.length > 0 && this.socket.writable) this.socket.write(`${jsonText(messages)}\n`);
   }
 }

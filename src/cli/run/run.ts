@@ -269,7 +269,7 @@ const runOne = async (
         figures?.onEvent(event);
       },
     });
-    outcome = await withEarlierSteps(outcome, settings.dir);
+    outcome = await withEarlierSteps(outcome, settings.dir, settings.master.memberTtlMs);
   } catch (error) {
     outcome = failedOutcome(error);
   }
@@ -281,7 +281,8 @@ const runOne = async (
   await notes.end(outcome);
   // An export may take long, and `wait` soon gives up on a step that has no batch job.
   const handsOver = flags.allocation === undefined || outcome.error === null;
-  const handedOver = handsOver ? await handOverToLaterSteps(settings.dir) : [];
+  const ttlMs = outcome.error === null ? settings.master.memberTtlMs : undefined;
+  const handedOver = handsOver ? await handOverToLaterSteps(settings.dir, ttlMs) : [];
   await endedItems?.end();
   await outputs?.end(outcome.exitCode);
   progress.finish();

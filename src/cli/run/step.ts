@@ -1,7 +1,11 @@
 /** The flags that make a job a step of a pipeline, and what the other steps mean for the end of a run. */
 import { startLaterSteps } from '../../allocations/later-steps.ts';
+import type { RealDirectory } from '../../fs/directory.ts';
 import { openCoordinationForReading } from '../../fs/open.ts';
+import { RealClock } from '../../fs/process/clock.ts';
 import type { MasterOutcome } from '../../members/events.ts';
+import { silentLog } from '../../ports/log.ts';
+import { RetryPolicy } from '../../ports/retry-policy.ts';
 import { refuseUsage } from '../../records/errors.ts';
 import { errorOf, problemsBefore } from '../../steps/problems.ts';
 import type { StepOptions } from '../../steps/step.ts';
@@ -35,13 +39,25 @@ export const stepOptionsOf = (parsed: Parsed): StepOptions | undefined => {
   return { from, gathers: true, groupBy, allowsFailed };
 };
 
+/** Outlasts an outage of the file system for as long as the master did, whose own policy has ended. */
+const withDirectory = <T>(
+  dir: string,
+  memberTtlMs: number,
+  use: (directory: RealDirectory) => Promise<T>,
+): Promise<T> => {
+  const { signal } = new AbortController();
+  const policy = new RetryPolicy({ clock: new RealClock(), memberTtlMs, log: silentLog, signal });
+  return policy.retry(() => use(openCoordinationForReading(dir)));
+};
+
 /** A step whose own items have ended is complete only if the earlier steps are. */
 export const withEarlierSteps = async (
   outcome: MasterOutcome,
   dir: string,
+  memberTtlMs: number,
 ): Promise<MasterOutcome> => {
   if (outcome.error !== null) return outcome;
-  const error = errorOf(await problemsBefore(openCoordinationForReading(dir)));
+  const error = errorOf(await withDirectory(dir, memberTtlMs, problemsBefore));
   if (error === null) return outcome;
   return {
     ...outcome,
@@ -50,10 +66,15 @@ export const withEarlierSteps = async (
   };
 };
 
-/** Resolves to the messages for the user. */
-export const handOverToLaterSteps = async (dir: string): Promise<string[]> => {
+/** Resolves to the messages for the user. Without `memberTtlMs`, as after a failure, it tries once. */
+export const handOverToLaterSteps = async (
+  dir: string,
+  memberTtlMs?: number,
+): Promise<string[]> => {
   try {
-    const lines = await startLaterSteps(openCoordinationForReading(dir));
+    const lines = await (memberTtlMs !== undefined
+      ? withDirectory(dir, memberTtlMs, startLaterSteps)
+      : startLaterSteps(openCoordinationForReading(dir)));
     return lines.map((line) => `flockstep: ${line}\n`);
   } catch {
     // The directory cannot be used, which the master has reported.
