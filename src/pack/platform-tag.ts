@@ -1,10 +1,10 @@
 /** The platform tag of a wheel, by which pip decides whether its programs run on a host (PEP 600). */
 import type { Requirements } from './binaries.ts';
 
-/** Of the libraries beside glibc that Node may need, a manylinux wheel may assume only these. */
+/** Of the libraries beside glibc that Node may need, the wheel assumes only these. */
 const ASSUMED_LIBRARY = /^lib(stdc\+\+\.so\.6|gcc_s\.so\.1)$/;
 
-/** The libstdc++ that distributions with this glibc have at least. */
+/** The libstdc++ that distributions with this glibc have at least, by auditwheel's policy. */
 const BASELINES = [
   { glibc: '2.17', glibcxx: '3.4.19' },
   { glibc: '2.24', glibcxx: '3.4.22' },
@@ -12,6 +12,7 @@ const BASELINES = [
   { glibc: '2.31', glibcxx: '3.4.28' },
   { glibc: '2.34', glibcxx: '3.4.29' },
   { glibc: '2.35', glibcxx: '3.4.30' },
+  { glibc: '2.39', glibcxx: '3.4.33' },
 ];
 
 const isNewer = (version: string, other: string): boolean =>

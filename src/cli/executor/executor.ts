@@ -118,7 +118,7 @@ class Session {
   private receive(request: Request): void {
     if (this.phase === 'leave') return;
     try {
-      if (request.type === 'call') this.calls.add(request);
+      if (request.type === 'call') this.calls.add(request, this.follower.states());
       else if (request.type === 'close' || request.type === 'leave') this.phase = request.type;
       else if (request.type === 'cancel') this.calls.cancel(request.ids);
       else setTimeout(() => this.receive({ ...request, type: 'cancel' }), ABANDON_DELAY_MS);

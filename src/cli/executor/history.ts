@@ -61,7 +61,8 @@ export class CallHistory {
     this.ended.set(identity, change.kind === 'ended' ? [...others, change] : others);
   }
 
-  choose(call: Call): Choice {
+  /** `isInJob` says whether an earlier program has added an item. */
+  choose(call: Call, isInJob: (item: string) => boolean): Choice {
     const occurrence = count(this.occurrences, call.identity);
     const identity = hash('sha256', `${call.identity} ${occurrence}`).slice(0, 32);
     const version = call.version.slice(0, 16);
@@ -73,11 +74,13 @@ export class CallHistory {
     if (own?.status === 'failed') return this.afterFailure(own);
     const latest = newestFirst.find(({ status }) => status === 'done');
     if (latest === undefined) return { item: keyOf(identity, version, 0) };
+    const next = keyOf(identity, version, generationIn(latest.item) + 1);
     const isAgain =
       this.rerun === 'all' ||
       (this.retriesFailed && isLost(this.output, this.read(own ?? latest) ?? { line: '' })) ||
       (this.rerun === 'changed' && (own === undefined || this.hasChanged(own)));
-    if (isAgain) return { item: keyOf(identity, version, generationIn(latest.item) + 1) };
+    // An unfinished rerun goes on, or the program would get a mix of old and new results.
+    if (isAgain || isInJob(next)) return { item: next };
     if (own === undefined) return { item: latest.item, kept: latest, doubt: 'code' };
     return { item: own.item, kept: own };
   }

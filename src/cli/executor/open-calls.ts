@@ -1,6 +1,6 @@
 /** The calls of a program from their submission until it is told their outcome. */
 import { ResultRecords } from '../../job/results/records.ts';
-import type { ShardState } from '../../ledger/rules/ledger.ts';
+import { shardOf, type ShardState } from '../../ledger/rules/ledger.ts';
 import type { NewItem } from '../../ledger/rules/requests.ts';
 import type { EndedItem, ItemChange } from '../../ledger/shard/follower.ts';
 import { PLACE } from '../../records/items/values.ts';
@@ -64,10 +64,13 @@ export class OpenCalls {
     for (const item of items) this.inherited.set(identityIn(item), item);
   }
 
-  add(call: Call): void {
+  add(call: Call, states: readonly ShardState[]): void {
+    const isInJob = (item: string): boolean =>
+      this.inherited.get(identityIn(item)) === item ||
+      states[shardOf(item, states.length)]?.items.get(item) !== undefined;
     const times = count(this.names, call.name);
     const name = times === 1 ? call.name : `${call.name} (${times})`;
-    const open: OpenCall = { ...this.history.choose(call), id: call.id, name };
+    const open: OpenCall = { ...this.history.choose(call, isInJob), id: call.id, name };
     if (open.kept !== undefined) {
       this.requests.select(itemOf(call, open));
       return this.deliver(open, open.kept);

@@ -68,6 +68,7 @@ class Functions:
 
     def __init__(self, store: Store, initializer: Any, initargs: tuple[Any, ...]) -> None:
         self.store = store
+        self._project = os.path.realpath(os.path.dirname(os.path.dirname(store.folder)))
         self.context = Fingerprint().of(initargs)
         self._files: dict[bytes, str] = {}
         self._initializer: str | None = None
@@ -86,7 +87,9 @@ class Functions:
         """Returns the version of all that is `used`, and the name of the function's record."""
         code = used.version()
         sources = source_digests(used.modules | self._initializer_modules)
-        parts = [code, used.of(sorted(sources.items())), self._initializer_version]
+        # Relative, so that a project can move together with its job.
+        directory = os.path.relpath(os.getcwd(), self._project)
+        parts = [code, used.of((directory, sorted(sources.items()))), self._initializer_version]
         version = combine("version", parts)
         key = identity + version + os.getcwdb()
         if key not in self._files:

@@ -27,7 +27,8 @@ T = TypeVar("T")
 
 DOUBTS = {
     "code": "stored results of {} come from another version of the function, or of code or "
-    'globals that it uses; rerun="changed" runs those calls again',
+    "globals that it uses, or from another working directory; "
+    'rerun="changed" runs those calls again',
     "file": "stored results of {} come from an older version of a file that an argument names; "
     'rerun="changed" runs those calls again',
     "failure": 'calls of {} have failed in an earlier run; rerun="failed" runs them again',

@@ -6,11 +6,13 @@ would carry, without those.
 
 A function or class enters a digest only by its name. Its code and the globals that it uses make
 the *version*, so that an edit can be told from another call. A lambda has no name, so all of it
-enters the digest, as do the variables that a nested function has captured.
+enters the digest, as do the variables that a nested function has captured, and the attributes of
+a nested class.
 """
 from __future__ import annotations
 
 import dis
+import enum
 import functools
 import hashlib
 import sys
@@ -70,6 +72,14 @@ def is_copied(module: str | None) -> bool:
     return module is None or any(f"{module}.".startswith(f"{name}.") for name in copied)
 
 
+def copied_variables(module: types.ModuleType) -> list[tuple[str, object]]:
+    """cloudpickle also copies a module that was loaded from a path without an import."""
+    name = module.__name__
+    if name == "__main__" or (name in sys.modules and not is_copied(name)):
+        return []
+    return sorted(item for item in vars(module).items() if not item[0].startswith("__"))
+
+
 class Fingerprint:
     """Digests values, and collects the definitions and modules that they depend on."""
 
@@ -123,7 +133,7 @@ class Fingerprint:
             return self._name(value)
         if isinstance(value, types.ModuleType):
             self.modules.add(value.__name__)
-            return "module", value.__name__
+            return "module", value.__name__, copied_variables(value)
         if isinstance(value, types.CodeType):
             return ("code", *(getattr(value, field, None) for field in CODE_FIELDS))
         if isinstance(value, METHODS) and random_module_of(value) is not None:
@@ -149,8 +159,10 @@ class Fingerprint:
         if value.__name__ == "<lambda>":
             return (*name, self._body(value))
         self.definitions[id(value)] = value
-        if module is not None or isinstance(value, type):
+        if module is not None or isinstance(value, enum.EnumMeta):
             return name
+        if isinstance(value, type):
+            return (*name, self._body(value))
         return (*name, value.__wrapped__ if type(value) is CachedFunction else captured(value))
 
     def _body(self, value: Any) -> object:

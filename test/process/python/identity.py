@@ -1,10 +1,12 @@
 """Which calls are the same in another process, and which edits give them another version."""
 import json
 import os
+import types
 import unittest
 
+import flockstep
 from flockstep._fingerprint import Fingerprint
-from support import python, write
+from support import lines, python, until, write
 
 SCRIPT = """
 import abc, collections, dataclasses, enum, functools, json, logging, re, typing
@@ -62,6 +64,11 @@ FILES = {
 }
 
 
+def read_data(_):
+    until(lambda: not os.path.exists("hold"))
+    return lines("data")
+
+
 class Identity(unittest.TestCase):
     def describe(self, old="", new="", seed="1"):
         for folder in ("python", "tools"):
@@ -95,3 +102,36 @@ class Identity(unittest.TestCase):
         self.assertEqual(len({Fingerprint().of(value) for value in values}), len(values))
         shared = [1]
         self.assertEqual(Fingerprint().of([shared, shared]), Fingerprint().of([[1], [1]]))
+
+    def test_copied_modules_and_classes_of_one_name_differ_by_content(self):
+        def module(rate):
+            made = types.ModuleType("settings")
+            made.rate = rate
+            return made
+
+        def kind(rate):
+            return type("Settings", (), {"rate": lambda self: rate})
+
+        for make in (module, kind):
+            first, same, other = (Fingerprint().of(make(rate)) for rate in (1, 1, 2))
+            self.assertEqual((first == same, first == other), (True, False))
+
+    def test_an_interrupted_rerun_goes_on_and_another_directory_is_a_change(self):
+        output = os.path.abspath("out")
+
+        def results(data, **options):
+            write("data", data)
+            with flockstep.Executor(output, 1, **options) as pool:
+                return list(pool.map(read_data, [0]))
+
+        self.assertEqual(results("old"), [["old"]])
+        write("hold", "")
+        with self.assertRaises(KeyboardInterrupt):
+            with flockstep.Executor(output, 1, rerun="all") as pool:
+                until(pool.submit(read_data, 0).running)
+                raise KeyboardInterrupt
+        os.unlink("hold")
+        self.assertEqual(results("new"), [["new"]])
+        os.mkdir("other")
+        os.chdir("other")
+        self.assertEqual(results("other", rerun="changed"), [["other"]])
