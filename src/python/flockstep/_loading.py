@@ -86,6 +86,7 @@ class Initialized:
         named = file_stamps(bound_arguments(loaded.function))
         loaded.function()
         self.files = unchanged(named)
+        self.classes = loaded.classes
         self._after = {(owner, name): value for owner, name, value in loaded.variables()}
         self._assigned = [
             key for key, value in self._after.items()
@@ -163,6 +164,9 @@ class Loader:
         if initialized is not None:
             for variable in initialized.replacing(loaded.variables()):
                 loaded.assign(*variable)
+            # A result may hold their instances, and must name the classes instead of copying them.
+            for kind in initialized.classes:
+                vars(loaded.main).setdefault(kind.__name__, kind)
         return loaded
 
     def _initialize(self, name: str | None) -> Initialized | None:

@@ -30,8 +30,12 @@ MAIN = """
         def __init__(self, a, b):
             super().__init__(f"{a} and {b}")
 
+    class Made:
+        pass
+
     def start():
-        global model
+        global model, made
+        made = Made()
         support.note("started")
         model, cache["key"], Point.unit = "model", "cached", "m"
 
@@ -57,6 +61,7 @@ MAIN = """
         for scale in (1, 2, 1):
             result = pool.submit(use, Point(3), Kind.A).result()
             assert result == Point((3 * scale, "model", "cached", "m", Kind.A)), result
+        assert type(pool.submit(lambda: made).result()) is Made
         assert pool.submit(nested).result() == [55]
         error = pool.submit(fail).exception()
         assert (type(error), str(error)) == (Odd, "1 and 2"), error
