@@ -159,8 +159,11 @@ class Fingerprint:
         if value.__name__ == "<lambda>":
             return (*name, self._body(value))
         self.definitions[id(value)] = value
-        if module is not None or isinstance(value, enum.EnumMeta):
+        if module is not None:
             return name
+        if isinstance(value, enum.EnumMeta):
+            members: dict[str, enum.Enum] = dict(value.__members__)
+            return (*name, [(key, member.value) for key, member in members.items()])
         if isinstance(value, type):
             return (*name, self._body(value))
         return (*name, value.__wrapped__ if type(value) is CachedFunction else captured(value))

@@ -1,4 +1,5 @@
 """Which calls are the same in another process, and which edits give them another version."""
+import enum
 import json
 import os
 import types
@@ -112,7 +113,10 @@ class Identity(unittest.TestCase):
         def kind(rate):
             return type("Settings", (), {"rate": lambda self: rate})
 
-        for make in (module, kind):
+        def enumeration(rate):
+            return enum.Enum("Settings", {"RATE": rate})
+
+        for make in (module, kind, enumeration):
             first, same, other = (Fingerprint().of(make(rate)) for rate in (1, 1, 2))
             self.assertEqual((first == same, first == other), (True, False))
 
