@@ -21,6 +21,8 @@ interface Example {
 }
 
 const REPETITIONS = amount('FLOCKSTEP_TEST_EXAMPLES', 2, 20);
+/** Its examples would submit to this machine's cluster. job-interface.test.ts runs them on an imitated one. */
+const SUBMITTING_PAGE = 'docs/how-to/jobs-from-code.md';
 const BLOCK = /^```(ts|typescript|m?js|javascript)\n([\s\S]*?)^```/gm;
 
 const examplesOf = (page: string): Example[] => {
@@ -67,6 +69,7 @@ test('every example of the manual compiles and ends by itself', async (context) 
   const scratch = compile(context, byPage.flat());
   for (let round = 1; round <= REPETITIONS; round += 1)
     for (const examples of byPage.filter(({ length }) => length > 0)) {
+      if (examples[0]?.title.startsWith(SUBMITTING_PAGE) === true) continue;
       // The examples of a page share a directory, because one reads the job that another has run.
       const { path } = makeGround(context, 0);
       mkdirSync(join(path, 'corpus'));
