@@ -210,7 +210,8 @@ describe('under the fault shim', { skip: shimMissing }, () => {
     const rules = shim.alone(join(ground.path, 'rules'), []);
     startJob(t, ground, { command: busy(ground), environments: [{}, rules] });
     await areBoth(ground);
-    shim.alone(join(ground.path, 'rules'), ['link hang - * /ledger/ main.js']);
+    // Only one call hangs. One in each shard could take all threads, and leave none to write the note.
+    shim.alone(join(ground.path, 'rules'), ['link hang - 1 /ledger/ main.js']);
     await sleep(5_000);
     const hanging = first(await whyOnce(t, dirOf(ground), 'hanging-call'));
     assert.deepEqual([hanging.cause, hanging.master], ['hanging-call', 1]);
