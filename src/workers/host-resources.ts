@@ -325,10 +325,11 @@ export class HostResources {
     const scratch = assignment.environment['FLOCKSTEP_SCRATCH'];
     if (this.usesScratch && scratch !== undefined)
       this.scratches.set(leaseKey(assignment), scratch);
-    const environment = merged(assignment.environment, {
+    const environment = {
+      ...assignment.environment,
       ...this.environmentOf(worker),
       ...this.lendDevices(assignment),
-    });
+    };
     return this.withProcessors(worker, merged(assignment, { environment }));
   }
 
