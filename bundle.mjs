@@ -7,9 +7,10 @@
 //
 //   node bundle.mjs       after tsc
 import { createHash } from 'node:crypto';
-import { chmod, copyFile, mkdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { chmod, copyFile, mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { dirname, join, relative, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { parse } from 'acorn';
 import { build, transform } from 'esbuild';
 import { COMMAND_HEADER } from './dist/src/pack/launcher.js';
 
@@ -28,6 +29,10 @@ const STARTER = 'workers/command/starter.py';
 const LIBRARY = { index: 'index.js', testing: 'testing/index.js' };
 /** main.js loads this module first, and answer.js must see the signals that it has held since. */
 const SHARED = join(compiled, 'cli/signals.js');
+const COMMAND_LINE = join(compiled, 'cli/answer.js');
+/** The command line reads the text of all validators from here, so that V8 need not scan it at each start. */
+const VALIDATORS = join(compiled, 'cli/validators.txt');
+const READ_VALIDATORS = `const validatorBytes = readProgram(new URL('validators.txt', import.meta.url));`;
 
 /** Of a refusal only the path and the message are told: the rest is half of the text. */
 const UNTOLD = /schemaPath:"[^"]*",keyword:"[^"]*",params:\{.*?\},(?=message:)/g;
@@ -51,8 +56,8 @@ const withKeyTables = (text) => {
   return tables.join('') + rest;
 };
 
-/** A validator is long, and few of them are used in a job: each is compiled when it is first asked. */
-const compiledLate = async (path, module) => {
+/** Minifies a generated module to the body of a function that returns its exports. */
+const minifyValidator = async (module) => {
   const [kind = ''] = /^export const [A-Z_]+ = \{ schema: .*$/m.exec(module) ?? [];
   const text = withKeyTables(module.replace(kind, ''));
   const names = [...text.matchAll(/^export const (\w+)/gm)].map((match) => match[1]);
@@ -63,10 +68,33 @@ const compiledLate = async (path, module) => {
     .replaceAll(UNTOLD, '')
     .replace(/return(?=\{[^{}]*\};\s*$)/, 'globalThis.own=');
   const { code } = await transform(told, { minify: true, format: 'esm', treeShaking: true });
+  return { kind, names, body: inAscii(code.replace('globalThis.own=', 'return')) };
+};
+
+/** Returns each generated module by its path, with the place of its body in VALIDATORS. */
+const writeValidators = async () => {
+  const folder = join(compiled, 'records/generated');
+  const files = (await readdir(folder)).filter((name) => name.endsWith('.js'));
+  const validators = new Map();
+  let text = '';
+  for (const path of files.toSorted().map((name) => join(folder, name))) {
+    const validator = await minifyValidator(await readFile(path, 'utf8'));
+    validators.set(path, { ...validator, start: text.length });
+    text += validator.body;
+  }
+  await writeFile(VALIDATORS, text);
+  return validators;
+};
+
+/** A validator is long, and few of them are used in a job: each is compiled when it is first asked. */
+const compiledLate = (path, { kind, names, body, start }, readsValidators) => {
+  const source = readsValidators
+    ? `validatorBytes.toString('latin1', ${start}, ${start + body.length})`
+    : JSON.stringify(body);
   const options = JSON.stringify({ filename: relative(compiled, path) });
   return `import { compileFunction } from 'node:vm';
 let own;
-const load = () => (own ??= compileFunction(${JSON.stringify(code.replace('globalThis.own=', 'return'))}, [], ${options})());
+const load = () => (own ??= compileFunction(${source}, [], ${options})());
 ${names.map((name) => `export const ${name} = (value) => load().${name}(value);`).join('\n')}
 ${kind}`;
 };
@@ -96,10 +124,11 @@ const inAscii = (text) =>
     (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`,
   );
 
-const loadModules = (building, directory) =>
+const loadModules = (building, directory, { validators, readsValidators = false }) =>
   building.onLoad({ filter: /\/dist\/src\/.*\.js$/ }, async ({ path }) => {
+    if (validators.has(path))
+      return { contents: compiledLate(path, validators.get(path), readsValidators) };
     const text = await readFile(path, 'utf8');
-    if (path.includes('/generated/')) return { contents: await compiledLate(path, text) };
     // Programs and data are found beside the module that names them.
     const own = `new URL('${relative(directory, path)}', import.meta.url).href`;
     // This drops the comments, which a bundle would keep within classes. The bundle is indented again.
@@ -130,14 +159,16 @@ const typesOf = async (entry, found = new Map()) => {
   return found;
 };
 
-const makeLibrary = async () => {
+const makeLibrary = async (validators) => {
   await rm(library, { recursive: true, force: true });
   await build({
     ...COMMON,
     entryPoints: Object.entries(LIBRARY).map(([out, name]) => ({ in: join(compiled, name), out })),
     outdir: library,
     splitting: true,
-    plugins: [{ name: 'library', setup: (building) => loadModules(building, library) }],
+    plugins: [
+      { name: 'library', setup: (building) => loadModules(building, library, { validators }) },
+    ],
   });
   const types = new Map();
   for (const name of Object.values(LIBRARY)) await typesOf(name.replace(/js$/, 'd.ts'), types);
@@ -148,23 +179,48 @@ const makeLibrary = async () => {
   }
 };
 
-const makeProgram = (program, entry) => {
+const asFunction = (text, { async, params, body, expression }) => {
+  const source = ({ start, end }) => text.slice(start, end);
+  const block = expression ? `{ return ${source(body)}; }` : source(body);
+  return `${async ? 'async ' : ''}function(${params.map(source).join(', ')}) ${block}`;
+};
+
+/**
+ * At the start, V8 parses each top-level arrow function of a module in full, but only skims a
+ * `function`. The two are equivalent there, because a module has neither `this` nor `arguments`.
+ */
+const withLazyFunctions = (text) => {
+  const arrows = parse(text, { ecmaVersion: 'latest', sourceType: 'module' })
+    .body.flatMap(({ declarations = [] }) => declarations.map(({ init }) => init))
+    .filter((init) => init?.type === 'ArrowFunctionExpression');
+  let result = '';
+  let copied = 0;
+  for (const arrow of arrows) {
+    result += text.slice(copied, arrow.start) + asFunction(text, arrow);
+    copied = arrow.end;
+  }
+  return result + text.slice(copied);
+};
+
+const makeProgram = async (program, entry, validators) => {
+  const readsValidators = program === COMMAND_LINE;
   const setup = (building) => {
     building.onResolve({ filter: /\/signals\.js$/ }, ({ resolveDir, path }) =>
       resolve(resolveDir, path) === SHARED ? { path: './signals.js', external: true } : null,
     );
-    loadModules(building, dirname(program));
+    loadModules(building, dirname(program), { validators, readsValidators });
   };
-  return build({
+  await build({
     ...COMMON,
     entryPoints: [entry],
     outfile: program,
     allowOverwrite: true,
     sourcemap: true,
     sourcesContent: false,
-    banner: { js: BANNER },
+    banner: { js: readsValidators ? `${BANNER}\n${READ_VALIDATORS}` : BANNER },
     plugins: [{ name: 'program', setup }],
   });
+  await writeFile(program, withLazyFunctions(await readFile(program, 'utf8')));
 };
 
 const page = fileURLToPath(new URL('src/report/page/', import.meta.url));
@@ -205,8 +261,9 @@ const isProgram = async (path) => (await readFile(path, 'utf8')).includes(BANNER
 await makePage();
 await addShellHeader(join(compiled, 'cli/main.js'));
 await copyFile(new URL(`src/${STARTER}`, import.meta.url), join(compiled, STARTER));
-if (!(await isProgram(join(compiled, 'cli/answer.js')))) {
-  await makeLibrary();
+if (!(await isProgram(COMMAND_LINE))) {
+  const validators = await writeValidators();
+  await makeLibrary(validators);
   for (const [program, entry] of Object.entries(PROGRAMS))
-    await makeProgram(join(compiled, program), join(compiled, entry));
+    await makeProgram(join(compiled, program), join(compiled, entry), validators);
 }

@@ -80,7 +80,7 @@ test('O2: an install from a git URL builds; one without development packages doe
     assert.ok(!existsSync(built));
     mkdirSync(join(folder, 'node_modules/typescript'), { recursive: true });
     execFileSync('sh', ['-c', prepare], { cwd: folder, env });
-    assert.equal(readFileSync(built, 'utf8'), 'run build\n');
+    assert.equal(readFileSync(built, 'utf8'), 'run build:unchecked\n');
   } finally {
     rmSync(folder, { recursive: true });
   }
