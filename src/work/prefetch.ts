@@ -122,9 +122,11 @@ export class Prefetch {
     const { clock, workers, masters, pending } = this.context;
     if (this.context.isDisabled) return 0;
     if (this.results === 0 || clock.now() < this.pausedUntilMs) return 0;
+    const wanted = Math.min(LEASES_MAX, LEASES_PER_RESULT * this.results, this.neededCount);
+    // Counting the pending items visits every shard, and this runs several times for each item.
+    if (wanted === 0 || masters() === 1) return wanted;
     const lastCount = this.averageMs < HANDOVER_MS ? 0 : LAST_ROUNDS * workers * masters();
     const spare = Math.max(0, pending() - lastCount);
-    const share = masters() === 1 ? Infinity : Math.floor(spare / (2 * masters()));
-    return Math.min(LEASES_MAX, LEASES_PER_RESULT * this.results, this.neededCount, share);
+    return Math.min(wanted, Math.floor(spare / (2 * masters())));
   }
 }

@@ -363,18 +363,23 @@ class Host {
     const at = Math.round(end.durationMs);
     const written = await output.end(at);
     const logged = (stream: StreamName) => ({
-      ...written[stream],
+      bytes: written[stream].bytes,
+      sha256: written[stream].sha256,
       truncated: output.isLogTruncated(stream),
     });
-    const common = { item, token, worker: worker.number };
-    const ending = { exitStatus, signal, timedOut, startError };
+    // These literals name their keys, because V8 adds each key after a spread by a slow call.
     this.log.append(
       {
         schema: 'flockstep-log-v1',
         kind: 'end',
-        ...common,
+        item,
+        token,
+        worker: worker.number,
         at,
-        ...ending,
+        exitStatus,
+        signal,
+        timedOut,
+        startError,
         stdout: logged('stdout'),
         stderr: logged('stderr'),
       },
@@ -382,8 +387,13 @@ class Host {
     );
     this.report(worker, {
       schema: 'flockstep-worker-result-v1',
-      ...common,
-      ...ending,
+      item,
+      token,
+      worker: worker.number,
+      exitStatus,
+      signal,
+      timedOut,
+      startError,
       durationMs: end.durationMs,
       startedAt,
       ...written,

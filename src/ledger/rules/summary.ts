@@ -14,26 +14,33 @@ export const publicCounts = ({ failedBefore: _, ...counts }: LedgerCounts): Ledg
 type SelectionCounts = Pick<LedgerCounts, 'setAside' | 'earlier' | 'failedBefore'>;
 
 /** Omits counts of zero, because space in a register is scarce. */
-export const selectionCounts = (count: (key: keyof SelectionCounts) => number): SelectionCounts =>
-  Object.fromEntries(
-    (['setAside', 'earlier', 'failedBefore'] as const)
-      .map((key) => [key, count(key)] as const)
-      .filter(([, number]) => number > 0),
-  );
+export const selectionCounts = (count: (key: keyof SelectionCounts) => number): SelectionCounts => {
+  const counts: { -readonly [Key in keyof SelectionCounts]: number } = {};
+  for (const key of ['setAside', 'earlier', 'failedBefore'] as const) {
+    const number = count(key);
+    if (number > 0) counts[key] = number;
+  }
+  return counts;
+};
 
+/** Makes one pass over the shards, because masters call this for each item. */
 export const countsOf = (states: readonly ShardState[]): LedgerCounts => {
-  const sum = (size: (state: ShardState) => number): number =>
-    states.reduce((total, state) => total + size(state), 0);
-  const items = sum((state) => state.items.size - state.withdrawn.size - state.setAside.size);
-  const pending = sum((state) => state.pending.size);
-  const leased = sum((state) => state.leased.size);
-  const committing = sum((state) => state.committing.size);
-  const failed = sum((state) => state.failed.size);
+  const sums = { items: 0, pending: 0, delayed: 0, leased: 0, committing: 0, failed: 0 };
+  const selection = { setAside: 0, earlier: 0, failedBefore: 0 };
+  for (const state of states) {
+    sums.items += state.items.size - state.withdrawn.size - state.setAside.size;
+    sums.pending += state.pending.size;
+    sums.delayed += state.pending.delayed.size;
+    sums.leased += state.leased.size;
+    sums.committing += state.committing.size;
+    sums.failed += state.failed.size;
+    selection.setAside += state.setAside.size;
+    selection.earlier += state.earlier;
+    selection.failedBefore += state.failedBefore;
+  }
+  const { items, pending, delayed, leased, committing, failed } = sums;
   const done = items - pending - leased - committing - failed;
-  const ofSelection = selectionCounts((key) =>
-    sum((state) => (key === 'setAside' ? state.setAside.size : state[key])),
-  );
-  const delayed = sum((state) => state.pending.delayed.size);
+  const ofSelection = selectionCounts((key) => selection[key]);
   const counts = { items, pending, leased, committing, done, failed, ...ofSelection };
   return delayed === 0 ? counts : { ...counts, delayed };
 };
