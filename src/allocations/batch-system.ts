@@ -78,6 +78,8 @@ export interface BatchSystem {
   readonly script: ScriptSyntax;
   /** Cancelling a waiting batch job does not release those that wait for it. */
   readonly losesDependents?: true;
+  /** A cancelled batch job on a dead node stays until the node returns, and so do those that wait for it. */
+  readonly keepsLostJobs?: true;
   /** Whether this host has the commands of this batch system. Never asks a server. */
   isInstalled(): boolean;
   /** Throws E_USAGE for an option that contradicts one batch job for each node, or the items' needs. */

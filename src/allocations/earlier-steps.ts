@@ -39,8 +39,10 @@ const awaitedIn = async (
     const isSameQueue = (['system', 'cluster', 'user'] as const).every(
       (key) => earlier.record[key] === record[key],
     );
+    // A batch job that never starts never ends either.
+    const ids = jobs.filter(({ isStuck }) => !isStuck).map(({ id }) => id);
     if (jobs.length > 0)
-      return isSameQueue && (await earlier.awaited()) !== null ? jobs.map(({ id }) => id) : null;
+      return ids.length > 0 && isSameQueue && (await earlier.awaited()) !== null ? ids : null;
     if (earlier.tickets.isSubmitting || (await earlier.isOwedNodes())) return null;
   }
   if (earlier !== null && !(await earlier.isOvertaken())) return [];

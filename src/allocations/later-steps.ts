@@ -12,6 +12,7 @@ import { RECORD_BYTES_MAX } from '../records/limits.ts';
 import { plural, printable } from '../words/words.ts';
 import { forgetQueue } from './queue.ts';
 import { reconcile, type ReconcileOptions } from './reconcile.ts';
+import { validOf } from './rules/queue-plan.ts';
 import { StoredSubmission } from './submission.ts';
 
 export const announceStep = async (earlier: RealDirectory, later: RealDirectory): Promise<void> => {
@@ -95,6 +96,25 @@ export const startLaterSteps = async (directory: RealDirectory): Promise<string[
     await submission.end({ batchJob: '', exitCode: ERRORS[code].exitCode, code, text });
     return null;
   });
+
+/**
+ * Call this once the job has ended and its lost batch jobs are cancelled. If one of them stays in the
+ * queue, the batch jobs behind it are given up, so that `startLaterSteps` submits others.
+ */
+export const detachLaterSteps = async ({
+  system,
+  record,
+  directory,
+}: StoredSubmission): Promise<void> => {
+  const steps = system.keepsLostJobs === true ? await laterSteps(directory) : [];
+  if (steps.length === 0) return;
+  if (!(await system.queue(record)).some(({ state }) => state === 'ending')) return;
+  for (const { submission } of steps) {
+    if (submission.foundedViews.length > 0) continue;
+    const { tickets } = submission;
+    for (const { number } of validOf(await tickets.read())) await tickets.makeVoid(number, 'due');
+  }
+};
 
 /** Call this before the batch jobs of a paused job are cancelled, which would release those behind them. */
 export const holdLaterSteps = async (directory: RealDirectory): Promise<string[]> =>

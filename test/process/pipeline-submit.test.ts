@@ -7,6 +7,9 @@ import { runProgram } from '../../src/allocations/program.ts';
 import { StoredSubmission } from '../../src/allocations/submission.ts';
 import { pbs } from '../../src/allocations/systems/pbs.ts';
 import { openCoordinationForReading } from '../../src/fs/open.ts';
+import { readResults } from '../../src/index.ts';
+import { ResultRecords } from '../../src/job/results/records.ts';
+import { outputDigest } from '../../src/steps/output.ts';
 import { temporaryDirectory } from '../support/fs.ts';
 import { setUp } from './submit-place.ts';
 
@@ -25,30 +28,37 @@ test('a plain run submits the steps behind it, except one that has been run sinc
   assert.deepEqual(lines('ran'), ['new', 'new']);
 });
 
-test('a step waits behind queued batch jobs on Slurm, but not on PBS', async (context) => {
+test('a step waits behind queued batch jobs on Slurm, but not on PBS or if they never start', async (context) => {
   const { root, run } = setUp(context);
   run('flockstep submit --output a -- echo ::: x && flockstep submit --from a --output b -- ls');
   const open = (name: string): Promise<StoredSubmission | null> =>
     StoredSubmission.open(openCoordinationForReading(join(root, name, '.flockstep')));
   const [first, second] = [await open('a'), await open('b')];
   assert.ok(first !== null && second !== null);
-  const queued = { id: '1', state: 'waiting', reason: '', isStuck: false, startsAt: '' };
-  for (const [system, awaited] of [
-    [first.system, ['1']],
-    [pbs, null],
+  const queued = { id: '1', state: 'waiting', reason: '', startsAt: '' };
+  for (const [system, isStuck, awaited] of [
+    [first.system, false, ['1']],
+    [first.system, true, null],
+    [pbs, false, null],
   ] as const) {
-    Object.assign(first, { system: { ...system, queue: () => Promise.resolve([queued]) } });
+    Object.assign(first, {
+      system: { ...system, queue: () => Promise.resolve([{ ...queued, isStuck }]) },
+    });
     assert.deepEqual(await awaitedBy(second, () => Promise.resolve(first)), awaited);
   }
 });
 
-test('a link out of a result counts as other output once its job was made anew', (context) => {
-  const { run, lines } = setUp(context);
-  for (const word of ['old', 'new'])
-    run(`set -e; rm -rf a; echo ${word} >data
-      flockstep run --output a -- sh -c 'ln -s "$PWD"/{} {out}/link' ::: data
-      flockstep run --from a --output b -- sh -c 'cat {}/link >>ran'`);
-  assert.deepEqual(lines('ran'), ['old', 'new']);
+test('a link out of a result counts as other output once its job was made anew', async (context) => {
+  const { root, run } = setUp(context);
+  run(`flockstep run --output a -- sh -c 'ln -s "$PWD"/{} {out}/link' ::: ran`);
+  const output = join(root, 'a');
+  const digests = new Set<string>();
+  for await (const row of readResults({ output })) {
+    const record = new ResultRecords(output).of(row) ?? assert.fail();
+    for (const epoch of [record.epoch, record.epoch, 'e'.repeat(64)])
+      digests.add(outputDigest({ ...record, epoch }, output));
+  }
+  assert.equal(digests.size, 2);
 });
 
 test('a removed directory of submit is not taken for a missing program', async (context) => {

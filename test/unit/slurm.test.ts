@@ -370,3 +370,15 @@ test("an empty answer about another user's batch jobs counts only if they are pu
   set({ scontrol: printing('PrivateData             = jobs'), squeue: waitingFor(['Priority']) });
   assert.equal((await slurm.queue(theirs)).length, 1, 'an operator sees them');
 });
+
+test('a batch job waits for an earlier step besides the dependency that the user has given', () => {
+  for (const [option, expected] of [
+    ['-dafterok:3', '--dependency=afterok:3,afterany:7:8'],
+    ['--dep=afterok:3?afterok:4', '--dep=afterok:3?afterok:4'],
+    ['-d3', '-d3'],
+  ] as const) {
+    const jobs = { name: 'job', user: 0, options: [option] };
+    const command = slurm.submitCommand(jobs, 's', { ...TICKET, after: ['7', '8'] });
+    assert.deepEqual(command.slice(3, -2), [expected]);
+  }
+});

@@ -224,6 +224,7 @@ const isInstalled = (): boolean => {
 export const gridEngine: BatchSystem = {
   name: 'Grid Engine',
   script: { idVariable: 'JOB_ID', ticket: '$1', requeueLine },
+  keepsLostJobs: true,
   isInstalled,
   plan,
   roomOf,

@@ -54,15 +54,18 @@ const submitCommand = (
 ): string[] => {
   const firstStartOnly = isReplacement ? ['dependency', 'begin', 'hold'] : [];
   const kept = without(jobs.options, 'clusters', ...firstStartOnly);
+  const typed = valueIn(kept, 'dependency');
+  // Slurm takes one list, which cannot have a further condition after alternatives or a bare id.
+  const mayAdd = typed === undefined || /^[a-z][^?]*$/i.test(typed);
   // A batch job can wait only for those of its own cluster.
-  const [awaited] = valueIn(kept, 'dependency') === undefined ? numbersByCluster(jobs, after) : [];
+  const [awaited] = mayAdd ? numbersByCluster(jobs, after) : [];
+  const conditions = awaited && [typed ?? [], `afterany:${awaited[1].join(':')}`].flat();
   return [
     'sbatch',
     '--parsable',
     `--job-name=${jobs.name}`,
     ...onCluster(awaited?.[0] ?? clusterOf(jobs)),
-    ...(awaited === undefined ? [] : [`--dependency=afterany:${awaited[1].join(':')}`]),
-    ...kept,
+    ...(conditions ? [`--dependency=${conditions.join()}`, ...without(kept, 'dependency')] : kept),
     script,
     ticket,
   ];

@@ -11,6 +11,7 @@ import {
   whyNoStart,
   type Start,
 } from '../../allocations/rules/replacement.ts';
+import { detachLaterSteps } from '../../allocations/later-steps.ts';
 import { OwnTicket } from '../../allocations/own-ticket.ts';
 import { reconcile } from '../../allocations/reconcile.ts';
 import type { End, StoredSubmission } from '../../allocations/submission.ts';
@@ -250,8 +251,10 @@ class Allocation {
       reconciled = await reconcile(submission);
     }
     const { running, trouble } = reconciled;
-    if (trouble !== null) await say(`warning: waiting batch jobs may be left: ${trouble.message}`);
-    else if (end.code === '' && running.some((id) => id !== this.id)) await this.cancelLost();
+    const isWorkDone = ['', 'E_EARLIER_FAILED', 'E_EARLIER_UNFINISHED'].includes(end.code);
+    if (trouble !== null) return say(`warning: waiting batch jobs may be left: ${trouble.message}`);
+    if (isWorkDone && running.some((id) => id !== this.id)) await this.cancelLost();
+    await detachLaterSteps(submission);
   }
 
   /**

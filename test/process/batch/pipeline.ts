@@ -22,15 +22,19 @@ const stepsOf = (user: User) => ({
   },
 });
 
-const assertMerged = async (user: User): Promise<void> => {
+/** `lost` batch jobs stay in the queue. */
+const assertMerged = async (user: User, lost = 0): Promise<void> => {
   await user.run('exec flockstep wait merged');
   await user.run(
     'set -x; [ "$(tail -n 1 merges)" = "$(echo $(sed s/^/v/ cases/*))" ] && [ -z "$(sort calls | uniq -d)" ]',
   );
-  await user.untilQueued(0);
+  await user.untilQueued(lost);
 };
 
-/** `loseNode` kills a node of the first step, and waits for its replacement. */
+/**
+ * `loseNode` kills a node of the first step, and waits for its replacement. Grid Engine keeps the batch
+ * job of a dead node, so there a node also stays down until the pipeline has ended.
+ */
 export const pipelineWithKilledNode = async (
   user: User,
   nodes: number,
@@ -38,14 +42,21 @@ export const pipelineWithKilledNode = async (
 ): Promise<void> => {
   const { first, later } = stepsOf(user);
   await user.run('touch hold');
-  await first(`--nodes ${nodes}`);
+  const staysDown = user.cluster.system === 'gridengine';
+  await first(`--nodes ${staysDown ? 2 : nodes}`);
   await later();
-  await loseNode(user);
+  if (isLong || !staysDown) await loseNode(user);
+  if (staysDown) await user.untilWitnessed('starts', 2);
+  const { node } = (await user.witnessed('starts'))[0] ?? assert.fail();
+  if (staysDown) await user.cluster.kill(node);
   assert.match((await user.run('flockstep why merged')).stdout, /waits for called \(queued\), out/);
   assert.equal((await user.run('find called/allocations merged/allocations -type f')).stdout, '');
   await user.run('rm hold');
-  await assertMerged(user);
+  await assertMerged(user, Number(staysDown));
   await user.run('flockstep verify out');
+  if (!staysDown || !isLong) return;
+  await user.cluster.start(node);
+  await user.untilQueued(0);
 };
 
 /** The short form ends after the stop. */
