@@ -167,15 +167,18 @@ export class Session {
     own.update({ lifecycle: 'left' });
     own.flush();
     const summary = this.summary();
-    const open = plural(summary.items - summary.done - summary.failed, 'item');
-    const left = `${this.isIncomplete ? 'at least ' : ''}${open}`;
+    const open = summary.items - summary.done - summary.failed;
+    const left =
+      this.isIncomplete && open === 0
+        ? 'before all inputs were listed'
+        : `with ${this.isIncomplete ? 'at least ' : ''}${plural(open, 'item')} left`;
     if (this.proof === null) {
       const timeUp = timeLimitReason(this.membership.control);
       const cause = timeUp === '' ? 'on request' : `in time (${timeUp})`;
       const why = alone
         ? // The other masters may have the same time limit, so do not promise that they go on.
-          `left ${cause}${timeUp === '' ? '; the others go on' : ''} with ${left} left`
-        : `stopped ${cause} with ${left} left`;
+          `left ${cause}${timeUp === '' ? '; the others go on' : ''} ${left}`
+        : `stopped ${cause} ${left}`;
       const error = failures ?? explorer?.end ?? new FlockstepError('E_INTERRUPTED', why);
       const ended = this.outcome(error, summary);
       return alone ? { ...ended, othersGoOn: true } : ended;

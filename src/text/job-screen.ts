@@ -101,7 +101,7 @@ const progressLine = (status: Status): string => {
   const ended = done + committing + failed;
   const failures = failed === 0 ? '' : `, ${failed} failed`;
   const pace = rateText(status);
-  const total = status.incomplete === true ? `at least ${items}` : items;
+  const total = status.incomplete === true && items > 0 ? `at least ${items}` : items;
   return `${bar(ended, items)} ${ended} of ${total} items${failures}${pace === '' ? '' : `, ${pace}`}`;
 };
 

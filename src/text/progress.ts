@@ -34,6 +34,8 @@ export interface ProgressOptions {
    * False if this master knows that it will not be root. Only root prints what all are waiting for.
    */
   readonly mayLead?: boolean;
+  /** The master runs for a program, whose user cannot give it flags. */
+  readonly isEmbedded?: boolean;
 }
 
 const LIVE_INTERVAL_MS = 100;
@@ -206,6 +208,9 @@ export class Progress {
   }
 
   onEvent(event: MasterEvent): void {
+    // Nothing else tells the user that results are older than their files.
+    const isOutdated = event.kind === 'command-changed' && (event.edited ?? []).length > 0;
+    if (isOutdated && this.#options.isEmbedded !== true) return this.print(eventLine(event) ?? '');
     // A refused input is printed in every mode.
     if (this.#options.mode === 'none' && event.kind !== 'refused-input') return;
     if (event.kind === 'waiting') {

@@ -6,7 +6,7 @@ import { ERRORS, remedyOf, type ErrorCode } from '../records/errors.ts';
 import { campaignHints, campaignLines, findingsHint } from './campaign.ts';
 import type { Report } from '../job/report-record.ts';
 import { outsideLines } from './selection-text.ts';
-import { duration, plural, printable, shellWords } from '../words/words.ts';
+import { openText, duration, plural, printable, shellWords } from '../words/words.ts';
 import { paint, wrap } from './format.ts';
 import { withKind } from '../records/lock-kinds.ts';
 
@@ -55,7 +55,7 @@ const refusedIn = (report: Report): number =>
 /** The progress of a job that has not finished. */
 const stateOf = ({ published, failed, remaining, incomplete }: Report): string =>
   `${published} done${failed === 0 ? '' : `, ${failed} failed`}, ` +
-  `${incomplete === true ? 'at least ' : ''}${remaining} left`;
+  openText(remaining, incomplete);
 
 type Verdict = readonly ['red' | 'green' | 'yellow', string, string?];
 

@@ -16,7 +16,7 @@ import {
 } from './job-tables.ts';
 import { allocationsText, earlyRefusals } from './allocations.ts';
 import { outsideLines, withinSelection } from './selection-text.ts';
-import { plural, printable } from '../words/words.ts';
+import { openText, plural, printable } from '../words/words.ts';
 import { withKind } from '../records/lock-kinds.ts';
 import { stepLines } from './steps.ts';
 
@@ -78,7 +78,8 @@ const itemsLine = (status: Status): string => {
   const pace = rateText(status);
   const how = pace === '' ? '' : `; ${pace}`;
   const least = status.incomplete === true ? 'at least ' : '';
-  return `  items  ${ended} done, ${failed} failed, ${least}${left} left of ${least}${items}${how}`;
+  const total = status.incomplete === true && left === 0 ? '' : ` of ${least}${items}`;
+  return `  items  ${ended} done, ${failed} failed, ${openText(left, status.incomplete)}${total}${how}`;
 };
 
 const delayedLines = ({ items: { delayed } }: Status): string[] =>

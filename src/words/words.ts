@@ -56,3 +56,9 @@ export const itemWord = (name: string | null, item: string): string =>
   name === null || name === '' || name.startsWith('-') || printable(name) !== name
     ? item.slice(0, 12)
     : name;
+
+/** The items that are left. `isIncomplete` says that the job may have more than are counted. */
+export const openText = (count: number, isIncomplete = false): string => {
+  if (!isIncomplete) return `${count} left`;
+  return count === 0 ? 'more may come' : `at least ${count} left`;
+};

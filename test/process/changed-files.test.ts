@@ -44,7 +44,7 @@ test('--rerun changed finds exactly the items that ran another version of a prog
   assert.deepEqual(kept.stdout.match(/\d/g), ['1', '2', '4', '5'], 'item 3 has run this version');
 
   write('work.sh', version('first'));
-  assert.match((await run()).stderr, /work\.sh has changed: 3 finished items keep/);
+  assert.match((await run('--quiet')).stderr, /work\.sh has changed: 3 finished items keep/);
   assert.equal((await run('--rerun', 'changed')).ran, '2 3 4');
   assert.doesNotMatch((await call('why')).stdout, /changed/);
   const lines = [];

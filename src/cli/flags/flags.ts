@@ -537,9 +537,12 @@ const OUTPUT = {
     notForAgent,
   }),
   verbose: toggle('also report the job’s id, its lock and what each master did', { notForAgent }),
-  quiet: toggle('print errors only: refused inputs, failed items, what ended the run', {
-    notForwarded,
-  }),
+  quiet: toggle(
+    'print errors only: refused inputs, changed files, failed items, what ended the run',
+    {
+      notForwarded,
+    },
+  ),
   progress: flag(
     choice('HOW', ['auto', 'live', 'lines', 'none']),
     'how progress is shown: live rewrites one line, lines prints a line now and then, and auto is ' +

@@ -54,7 +54,7 @@ export class SharedTerminal {
 
 export const hasColour = (): boolean => wantsColour(process.env, process.stderr.isTTY);
 
-type ProgressFlags = Pick<Settings, 'progress' | 'quiet' | 'isVerbose'>;
+type ProgressFlags = Pick<Settings, 'progress' | 'quiet' | 'isVerbose' | 'isEmbedded'>;
 
 export const modeOf = ({ progress, quiet }: ProgressFlags): ProgressMode =>
   progressMode(progress, { isTTY: process.stderr.isTTY, term: process.env['TERM'], quiet });
@@ -69,6 +69,7 @@ export const progressOn = (
     isVerbose: flags.isVerbose,
     now: () => performance.now(),
     mayLead: flags.mayLead,
+    isEmbedded: flags.isEmbedded === true,
     sink: {
       write: (text) => terminal.write(text),
       columns: () => terminalColumns('stderr') ?? COLUMNS_UNKNOWN,

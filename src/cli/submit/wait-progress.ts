@@ -5,18 +5,19 @@ import { campaignBrief, newBugsText } from '../../text/campaign.ts';
 import { bar, progressMode, type ProgressMode } from '../../text/progress.ts';
 import { withinSelection } from '../../text/selection-text.ts';
 import { rateText } from '../../text/status-text.ts';
+import { openText } from '../../words/words.ts';
 import { endReadingLine } from '../reading-line.ts';
 import { terminalColumns } from '../output.ts';
 import { awaitedText } from '../../text/steps.ts';
 
 const LINES_INTERVAL_MS = 10_000;
+const LISTING = 'the job is listing its inputs';
 const COLUMNS_UNKNOWN = 80;
 const CLEAR_LINE = '\r\u001b[K';
 
 export const countsText = (status: Status): string => {
   const { done, committing, failed, pending, leased } = withinSelection(status.items);
-  const least = status.incomplete === true ? 'at least ' : '';
-  return `${done + committing} done, ${failed} failed, ${least}${pending + leased} left`;
+  return `${done + committing} done, ${failed} failed, ${openText(pending + leased, status.incomplete)}`;
 };
 
 const lineOf = (status: Status): { readonly facts: string; readonly text: string } => {
@@ -31,6 +32,7 @@ const lineOf = (status: Status): { readonly facts: string; readonly text: string
   const parts = [...counts, ...found, rateText(status), awaitedText(status), ...nodes].filter(
     (part) => part !== '',
   );
+  if (parts.length === 0 && state === 'running') return { facts: LISTING, text: LISTING };
   return {
     facts: [...counts, ...found, awaitedText(status), ...nodes].join(),
     text: parts.join('; '),
