@@ -73,7 +73,9 @@ import { realVersions } from '../inputs/versions.ts';
 import { presentPrograms } from '../work/attempt-versions.ts';
 import { HostedWorkerPool, type PoolOptions } from '../workers/pool.ts';
 import { requireUtf8, requireUtf8Path, requireUtf8RealPath } from '../fs/process/raw-bytes.ts';
+import { checkColumn } from '../steps/column.ts';
 import { stepSource } from '../steps/source.ts';
+import { awaitStartingRuns } from '../steps/starting-runs.ts';
 import { continuedStep, openStep, type Step, type StepOptions } from '../steps/step.ts';
 
 export interface HostOptions {
@@ -159,8 +161,20 @@ export const stepOf = async (
   options: MasterOptions,
 ): Promise<Step | null> => {
   const own = directoriesOf(host);
-  if (host.step !== undefined) return openStep(host.step, own);
-  return options.continuesSelection === true ? continuedStep(own.directory) : null;
+  const say = (text: string): void => host.log?.info({ isForPeople: true }, text);
+  if (host.step !== undefined) {
+    await awaitStartingRuns(host.step.from, say);
+    const step = await openStep(host.step, own);
+    await checkColumn(step);
+    return step;
+  }
+  const step = options.continuesSelection === true ? await continuedStep(own.directory) : null;
+  if (step !== null)
+    await awaitStartingRuns(
+      step.from.map(({ output }) => output),
+      say,
+    );
+  return step;
 };
 
 /** For `checkCommand`. With a setup, each pool looks for the program afterwards. */

@@ -141,9 +141,15 @@ export type OpenedContent =
   /** The input's file has a different content now. */
   | { readonly changed: FoundInput };
 
-/** `prefix` are words that must precede the command. */
 export type LaidOut =
-  { readonly path: string; readonly prefix: readonly string[] } | { readonly refusal: string };
+  | {
+      readonly path: string;
+      /** Words that must precede the command. */
+      readonly prefix: readonly string[];
+      /** Call this after the command. Resolves to the cause of a failure if an input was changed. */
+      readonly findDamage: () => Promise<string | null>;
+    }
+  | { readonly refusal: string };
 
 /** The results of other jobs as inputs (src/steps). */
 export interface StepSource {

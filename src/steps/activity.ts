@@ -49,6 +49,10 @@ const kindInQueue = async (submission: StoredSubmission): Promise<Activity['kind
   return 'ended';
 };
 
+/** A master that stalls before it lists its inputs leaves the ledger as the run before has left it. */
+export const hasUnendedMaster = (state: JobState | null): boolean =>
+  state?.masters.some(({ lifecycle }) => ![null, 'left', 'failed'].includes(lifecycle)) === true;
+
 /** By coordination directory. A job at rest is polled for hours, and its state may take the whole ledger. */
 const resting = new Map<string, { readonly position: string; readonly state: JobState }>();
 

@@ -16,7 +16,7 @@ import { placeOf } from '../records/items/values.ts';
 import { VISIBILITY_TIMEOUT_MS } from '../records/limits.ts';
 import { MemberWatch } from '../steering/member-watch.ts';
 import { plural } from '../words/words.ts';
-import { goesOn, readActivity, type Activity } from './activity.ts';
+import { goesOn, hasUnendedMaster, readActivity, type Activity } from './activity.ts';
 import { readList } from './lists.ts';
 import { outputDigest } from './output.ts';
 import { endingsDigest, namesText, problem, problemsBefore } from './problems.ts';
@@ -147,7 +147,9 @@ export class EarlierResults {
   private isEndCertain({ kind, job, state, submission }: Activity, idleMs: number): boolean {
     // An empty queue proves nothing at first, and a `run` or `submit` may just be beginning.
     if ((kind === 'missing' || submission?.isClosed === false) && idleMs < MISSING_MS) return false;
-    if (state?.phase !== 'done') return job === null || this.members.isOver(job.view);
+    const isOver = (): boolean => job === null || this.members.isOver(job.view);
+    if (state?.phase !== 'done') return isOver();
+    if (hasUnendedMaster(state) && !isOver()) return false;
     return !this.isCurrent || this.unread.size === 0 || idleMs >= VISIBILITY_TIMEOUT_MS;
   }
 

@@ -23,6 +23,7 @@ import { storeError } from '../records/errors.ts';
 import { VISIBILITY_TIMEOUT_MS } from '../records/limits.ts';
 import type { Result } from '../records/result.ts';
 import { bytesOfText } from '../words/bytes.ts';
+import { DamageCheck } from './damage.ts';
 import { labelsOf, type Member, type References } from './items.ts';
 import { clone, LinkedFiles } from './large-files.ts';
 import { readList, type ListPlace } from './lists.ts';
@@ -37,6 +38,7 @@ class Refusal extends Error {}
 interface Target {
   readonly tree: ExportTree;
   readonly links: LinkedFiles;
+  readonly damage: DamageCheck;
 }
 
 /** Another host has seen the file, so this one will soon, unless it was removed. */
@@ -52,22 +54,30 @@ const awaitVisible = async <T>(
   throw new Refusal(`${what} is missing or damaged`);
 };
 
+const refuseIf = (cause: string | null): void => {
+  if (cause !== null) throw new Refusal(cause);
+};
+
+/** `label` names the file for the user. */
 const putFile = async (
   target: Buffer,
   file: Content & { readonly size: number },
-  links: LinkedFiles,
+  label: string,
+  { links, damage }: Target,
 ): Promise<void> => {
   if ('bytes' in file) return writeFileSync(target, file.bytes, { flag: 'wx' });
   if ('target' in file) return symlinkSync(bytesOfText(file.target), target);
   const { path, attributes } = file;
+  const isLarge = file.size > COPIED_BYTES_MAX;
+  if (isLarge) refuseIf(await damage.beforeUse(file, label));
   const { size, mode } = statSync(path);
   if (size !== file.size)
     throw new Refusal(`${path} is damaged: it has ${size} of ${file.size} bytes`);
-  const isLarge = size > COPIED_BYTES_MAX;
   if (!isLarge || !(await clone(path, target))) {
     // Equal contents are stored once, with the mode of the first.
     const lacksMode = ((attributes?.mode ?? 0) & ~mode & 0o100) !== 0;
-    if (isLarge && !lacksMode && (await links.link(path, target, mode))) return;
+    if (isLarge && !lacksMode && (await links.link(path, target, mode)))
+      return refuseIf(await damage.afterLink(path, label));
     await copyFile(path, target, constants.COPYFILE_EXCL);
   }
   if (attributes !== undefined) setAttributes(target, attributes);
@@ -88,7 +98,11 @@ export class InputDirectories {
   /** Leaves the directory incomplete once `isOver` holds. Throws E_EARLIER_GONE. */
   async make(path: string, from: References, isOver: () => boolean): Promise<LaidOut> {
     await removeGradually(path);
-    const target = { tree: new ExportTree(dirname(path)), links: new LinkedFiles(path) };
+    const target = {
+      tree: new ExportTree(dirname(path)),
+      links: new LinkedFiles(path),
+      damage: new DamageCheck(),
+    };
     target.tree.makeDirectory(basename(path));
     try {
       for (const member of await this.membersOf(from))
@@ -101,7 +115,7 @@ export class InputDirectories {
       if (error instanceof Refusal) return { refusal: `not run: ${error.message}` };
       throw error;
     }
-    return { path, prefix: target.links.prefix };
+    return { path, prefix: target.links.prefix, findDamage: () => target.damage.afterCommand() };
   }
 
   private async membersOf(from: References): Promise<Iterable<Member>> {
@@ -130,24 +144,23 @@ export class InputDirectories {
   }
 
   private async put(
-    { tree, links }: Target,
+    target: Target,
     folder: string,
     job: EarlierJob | undefined,
     reference: References[number],
   ): Promise<void> {
     if (job === undefined)
       throw new Refusal('this master has fewer --from than the one that added the item');
-    const { files, directories } = layoutOf(
-      await this.recordOf(job, reference),
-      job.output,
-      folder,
-    );
+    const { tree } = target;
+    const record = await this.recordOf(job, reference);
+    const { files, directories } = layoutOf(record, job.output, folder);
     if (![...files.keys(), ...directories.keys()].every((path) => tree.fits(path)))
       throw new Refusal(`a path in its result of ${job.name} is too long`);
     for (const [path, file] of files) {
       await yieldIfDue();
       tree.makeDirectory(dirname(checked(path)));
-      await putFile(tree.hostPath(path), file, links).catch((error: unknown) => {
+      const label = `the file ${path.slice(folder.length + 1)} of ${record?.name ?? 'an item'} in ${job.name}`;
+      await putFile(tree.hostPath(path), file, label, target).catch((error: unknown) => {
         throw error instanceof Refusal ? error : storeError('write', `${tree.root}/${path}`, error);
       });
     }

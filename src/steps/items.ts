@@ -81,7 +81,7 @@ export const valueIn = (parameters: Parameters, column: string | undefined): str
 export const groupValueOf = ({ name, parameters }: Named, column: string): string => {
   const value = valueIn(parameters, column);
   if (value !== undefined) return value;
-  const columns = valuesOf(parameters).map((each) => each.name);
+  const columns = [...new Set(valuesOf(parameters).map((each) => each.name))];
   const has =
     columns.length === 0 ? 'is a file, which has no columns' : `has only ${columns.join(', ')}`;
   return refuseUsage(`--group-by ${column}: the earlier item ${name} ${has}`);

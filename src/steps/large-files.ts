@@ -6,7 +6,9 @@
  *   a link            after the stored file has lost its write permission
  *   a link, as root   in a mount namespace of the command, in which the file is read-only
  *
- * Not guaranteed: protection from a command that first undoes it, with chmod or umount.
+ * A command can undo the last two, with chmod or umount; damage.ts notices what it then writes.
+ * An ordinary user could mount only in a user namespace. There, setuid programs do not work and all
+ * other users' files belong to nobody, so a command would behave differently with a large input.
  */
 import { accessSync, chmodSync, constants, linkSync, symlinkSync } from 'node:fs';
 import { copyFile } from 'node:fs/promises';

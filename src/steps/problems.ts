@@ -12,7 +12,7 @@ import { boundedText, FlockstepError } from '../records/errors.ts';
 import { shortened } from '../words/error-text.ts';
 import { compareNames } from '../words/name-order.ts';
 import { printable } from '../words/words.ts';
-import { goesOn, readActivity, type Activity } from './activity.ts';
+import { goesOn, hasUnendedMaster, readActivity, type Activity } from './activity.ts';
 
 const NAMES_SHOWN = 5;
 const NAME_BYTES_SHOWN = 60;
@@ -61,9 +61,10 @@ const hasChanged = async (
   read?: StepEnd['read'][number],
 ): Promise<boolean> => {
   const activity = await readActivity(earlier);
-  const { kind, position, job } = activity;
+  const { kind, position, job, state } = activity;
   if (goesOn(activity)) return true;
   if (kind === 'missing' || position === read?.position) return false;
+  if (hasUnendedMaster(state)) return true;
   const states = job?.hasLedger() === true ? (await job.ledger()).states : [];
   return (await endingsDigest(activity, states)) !== read?.endings;
 };

@@ -91,10 +91,11 @@ const awaitJob = async (name: string): Promise<EarlierJob> => {
   }
 };
 
-/** A new job closes a cycle too, if it takes the place of a removed one. */
-const realPathOf = (path: string): string =>
+/** The path need not exist. */
+export const realPathOf = (path: string): string =>
   existsSync(path) ? realpathSync(path) : join(realPathOf(dirname(path)), basename(path));
 
+/** A new job closes a cycle too, if it takes the place of a removed one. */
 const checkNoCycle = async ({ name, directory }: EarlierJob, dir: string): Promise<void> => {
   const own = realPathOf(dir);
   if (directory.root === own) refuseUsage(`--from ${name}: a job cannot read its own results`);

@@ -32,6 +32,7 @@ import type { Lease, Moved } from '../ledger/ledger.ts';
 import type { Interruptions } from './interruptions.ts';
 import type { WorkStatus } from './work-status.ts';
 import type { WorkContext } from './context.ts';
+import type { Running } from './workload.ts';
 
 interface Parts {
   readonly commit: CommitPath;
@@ -101,10 +102,16 @@ export class AttemptOutcome {
     else if (moved.phase === 'withdrawn') await corpus.supersede?.(lease.item, lease.token);
   }
 
-  async finish(lease: Lease, result: CommandResult): Promise<void> {
+  async finish(
+    lease: Lease,
+    result: CommandResult,
+    findDamage?: Running['findDamage'],
+  ): Promise<void> {
     const { corpus, options } = this.context;
     if (result.released === true) return this.releaseAttempt(lease, result);
+    const damage = findDamage === undefined ? null : await withRetry(corpus, findDamage);
     if (this.context.ledger.lost.wasCancelled(lease)) return this.dropCancelled(lease, result);
+    if (damage !== null) return this.fail(lease, damage, { final: true, result, files: [] });
     const limits = limitsOf(lease, options);
     const reason = failureOf(result, { ...options, ...limits }, this.parts.isDraining());
     if (reason !== null) {

@@ -503,7 +503,8 @@ export class Work {
     }
     const out = workload.stagesOut ? await corpus.stage(lease.item, lease.token) : null;
     const isOver = (): boolean => this.draining || this.context.ledger.wasRevoked(lease);
-    const input = (lease.from && (await corpus.layOut?.(lease, isOver))) ?? opened;
+    const laidOut = lease.from && (await corpus.layOut?.(lease, isOver));
+    const input = laidOut ?? opened;
     this.contents.prefetch(this.queue.leases.slice(0, pool.size));
     // The file calls above may have hung for longer than the lease lives.
     // Another item's file call may also hang between that check and this function's next step.
@@ -521,7 +522,8 @@ export class Work {
     const key = leaseKey(lease);
     invariant(!this.running.has(key), 'a lease is assigned once');
     const versionsAtEnd = this.versions?.begin(lease, opened);
-    this.running.set(key, { worker, lease, assignment, versionsAtEnd });
+    const findDamage = laidOut && 'path' in laidOut ? laidOut.findDamage : undefined;
+    this.running.set(key, { worker, lease, assignment, versionsAtEnd, findDamage });
     this.status.began(worker, lease);
     this.interruptions.noteStart(lease);
     pool.assign(worker, workload.equip(worker, assignment));
@@ -562,7 +564,7 @@ export class Work {
   }
 
   private endAttempt(
-    { worker, lease, assignment, versionsAtEnd }: Running,
+    { worker, lease, assignment, versionsAtEnd, findDamage }: Running,
     result: CommandResult,
     judged?: Promise<CommandResult>,
   ): void {
@@ -588,7 +590,7 @@ export class Work {
       this.context.attempts?.commandEnded(assignment, ended);
       await this.context.workload.submit(lease, ended, async () => {
         const whole = looked === undefined ? ended : merged(ended, { versions: await looked });
-        await this.outcome.finish(lease, whole);
+        await this.outcome.finish(lease, whole, findDamage);
       });
     };
     if (keepsLease) this.queue.addReturned(lease);

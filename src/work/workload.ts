@@ -14,6 +14,8 @@ export interface Running {
   readonly lease: Lease;
   readonly assignment: Assignment;
   readonly versionsAtEnd?: VersionsAtEnd | undefined;
+  /** See `LaidOut`. */
+  readonly findDamage?: (() => Promise<string | null>) | undefined;
 }
 
 /** What a workload may ask of the work loop. */

@@ -7,6 +7,8 @@ import { flockstep, makeGround, waitUntil, type Ended, type Running } from './cl
 
 export class Shell {
   readonly path: string;
+  /** A shell command that prepares each process. */
+  before: string | undefined;
   private readonly context: TestContext;
 
   constructor(context: TestContext) {
@@ -17,7 +19,10 @@ export class Shell {
   /** `line` is split at spaces. `script` is the command, for `sh -c`, and `more` follows it. */
   start(line: string, script?: string, ...more: string[]): Running {
     const command = script === undefined ? [] : ['--', 'sh', '-c', script, ...more];
-    return flockstep(this.context, [...line.split(' '), ...command], { cwd: this.path });
+    return flockstep(this.context, [...line.split(' '), ...command], {
+      cwd: this.path,
+      ...(this.before !== undefined && { before: this.before }),
+    });
   }
 
   async expect(status: number, ...words: Parameters<Shell['start']>): Promise<Ended> {

@@ -1,15 +1,30 @@
 /** Steps that read other jobs, on one host. pipeline-model.test.ts has the second runs. */
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
-import { renameSync } from 'node:fs';
+import { once } from 'node:events';
+import { cpSync, readdirSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { readResults } from '../../src/index.ts';
+import { openStep } from '../../src/steps/step.ts';
 import { waitUntil } from './cli-helpers.ts';
 import { Shell } from './pipeline-helpers.ts';
 
 const HOLDING = 'echo {} >>begun; while [ {} = slow ] && [ -e hold ]; do sleep 0.2; done; echo {}';
 const COPYING = 'cat {}/stdout | tee -a second';
+
+const assertRefused = (
+  shell: Shell,
+  from: string,
+  own: string,
+  exitCode: number,
+  message: RegExp,
+): Promise<void> => {
+  const output = join(shell.path, own);
+  const options = { from: [join(shell.path, from)], gathers: false, allowsFailed: false };
+  const opening = openStep(options, { output, directory: join(output, '.flockstep') });
+  return assert.rejects(opening, { exitCode, message });
+};
 
 test('with one slow item in the first step, the others finish the second step before it ends', async (context) => {
   const shell = new Shell(context);
@@ -48,11 +63,24 @@ test('a failure two steps before blocks only its group, until the step between h
   await shell.expect(1, 'run --from b --group-by who --output c --allow-failed', merging);
   shell.remove('bob2');
   await shell.expect(0, ...first);
-  assert.match((await shell.expect(75, 'wait c')).stderr, /b has not read the latest run of a/);
-  await shell.expect(0, 'run --output b', COPYING);
+  assert.match(
+    (await shell.expect(75, 'wait c')).stderr,
+    /more may come.*b has not read the latest run of a/s,
+  );
+
+  // Both steps start at once, and the earlier one is late.
+  const between = shell.start('run --output b', COPYING);
+  between.child.kill('SIGSTOP');
+  const last = shell.start('run --from b --group-by who --output c', merging);
+  await Promise.race([once(last.child.stderr ?? assert.fail(), 'data'), last.ended]);
+  last.child.kill('SIGSTOP');
+  between.child.kill('SIGCONT');
+  const { status } = await between.ended;
   shell.remove('a');
-  assert.match((await shell.expect(2, 'run --from c --output a -- true')).stderr, /cycle/);
-  await shell.expect(0, 'run --from b --group-by who --output c', merging);
+  last.child.kill('SIGCONT');
+  assert.deepEqual([status, (await last.ended).status], [0, 0]);
+  assert.match((await last.ended).stderr, /waiting for process \d+ to begin its run of .*b/);
+  await assertRefused(shell, 'c', 'a', 2, /cycle/);
   assert.deepEqual(shell.lines('merged'), ['ann 1 2', 'bob 1', 'bob 1 2']);
 });
 
@@ -87,47 +115,72 @@ test('every name gets one directory of its own in a group, and wrong pipelines a
     [shell.lines('all'), shell.lines('files')],
     [names.toSorted(), names.toSorted()],
   );
+  await assertRefused(shell, 'b', 'a', 2, /cycle: .*b reads a/);
+  await assertRefused(shell, 'c', 'c', 2, /its own results/);
+  await assertRefused(shell, 'none', 'c', 69, /none does not exist/);
+  // The last line would exit with 75 if the wrong column had begun a selection.
   for (const [status, line, cause] of [
-    [2, 'run --from b --output a -- true', /cycle: b reads a/],
-    [2, 'run --from c --output c -- true', /its own results/],
-    [69, 'run --from none --output c -- true', /none does not exist/],
-    [2, 'run --from a --group-by size --dry-run -- true', /has only 1/],
+    [2, 'run --from a --group-by size --output b -- true', /has only 1/],
     [2, 'add b ::: more', /earlier step/],
     [1, 'run --from a --from b --output c -- true', /do not each have one item/],
   ] as const)
     assert.match((await shell.expect(status, line)).stderr, cause);
 });
 
-const mayNotMount =
-  process.geteuid?.() === 0 && spawnSync('unshare', ['--mount', 'true']).status !== 0;
+const isRoot = process.geteuid?.() === 0;
+/** Root loses its privileges in such a namespace, and can still read this checkout. */
+const AS_USER = isRoot ? 'unshare --map-user=1 --map-group=1' : '';
+const fails = (line: string, cwd?: string): boolean =>
+  spawnSync('sh', ['-c', line], { cwd }).status !== 0;
 
-test(
-  'a large file is not copied, and writing to it leaves the earlier job whole',
-  { skip: mayNotMount && 'root may not mount here' },
-  async (context) => {
-    const shell = new Shell(context);
-    await shell.expect(
-      0,
-      'run --output a',
-      'head -c 2000000 /dev/zero >{out}/big; echo 1 >{out}/small',
-      ':::',
-      'x',
-    );
-    const isShared = '[ $(stat -c %h {}/big) = 2 ] || cp --reflink=always {}/big {}/clone';
-    await shell.expect(
-      0,
-      'run --from a --output b',
-      `${isShared} || exit; echo no | tee {}/big {}/small; touch {}/index`,
-    );
-    await shell.expect(0, 'verify a');
-  },
-);
+test('large files of the earlier job', async (context) => {
+  const shell = new Shell(context);
+  const making = 'yes {} | head -c 2000000 >{out}/big; echo 1 >{out}/small; echo $PPID >stamp';
+  await shell.expect(0, 'run --output a', making, ':::', 'tries', 'writes', 'before');
+  const stored = (): string[] =>
+    readdirSync(join(shell.path, 'a/files'), { recursive: true, encoding: 'utf8' });
+  const clones = !fails('cp --reflink=always stamp clone', shell.path);
+  const isShared = clones ? ':' : '[ $(stat -c %h {}/big) = 2 ] || exit';
+
+  const isProtected = clones || (isRoot && !fails('unshare --mount true'));
+  await context.test(
+    'are not copied, and a clone or a mount withstands chmod',
+    { skip: !isProtected && 'needs clones, or a root that may mount' },
+    async () => {
+      const script = `${isShared}; chmod u+w {}/big; echo no | tee {}/big {}/small; touch {}/index`;
+      await shell.expect(0, 'run --from a --output b', script);
+      assert.ok(
+        !fails(
+          'for file in a/files/*/*; do sha256sum <$file | grep -q ${file##*/} || exit; done',
+          shell.path,
+        ),
+      );
+    },
+  );
+
+  await context.test(
+    'fail the item and are set aside if they are changed through a link',
+    { skip: (clones || fails(`${AS_USER} true`)) && 'needs an ordinary user, and no clones' },
+    async () => {
+      shell.before = `exec ${AS_USER} "$@"`;
+      assert.ok(!fails('printf X 1<>$(grep -rl before a/files)', shell.path));
+      // The write keeps both the size and the modification time.
+      const script = `${isShared}; echo {/} >>ran; echo no | tee {}/big {}/small; chmod u+w {}/big
+      [ {/} = tries ] || { touch -r {}/big stamp; printf X 1<>{}/big; touch -r stamp {}/big; }`;
+      const { stderr } = await shell.expect(1, 'run --from a --output c', script);
+      assert.match(stderr, /the file big of writes in a was changed while the command ran/);
+      assert.match(stderr, /not run: the file big of before in a is damaged/);
+      assert.deepEqual(shell.lines('ran'), ['tries', 'writes']);
+      assert.equal(stored().filter((name) => name.endsWith('.damaged')).length, 2);
+    },
+  );
+});
 
 test('a step notices a result that is replaced, and a job that is renamed, while it reads them', async (context) => {
   const shell = new Shell(context);
   shell.write('hold');
   await shell.expect(0, 'run --output a', 'echo old {}', ':::', 'slow', 'x');
-  await shell.expect(0, 'run --output moved', 'echo other {}', ':::', 'slow', 'x');
+  cpSync(join(shell.path, 'a'), join(shell.path, 'moved'), { recursive: true });
   shell.start('run --output b --workers 2', HOLDING, ':::', 'slow', 'x');
   await shell.untilLines('begun', 1);
   const line = ['run --from a --from b --output c', 'cat {}/a/stdout >>second'] as const;

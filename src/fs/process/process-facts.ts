@@ -17,11 +17,21 @@ export interface ProcessFacts {
 /** The kernel functions in which an idle process waits for events or for its own threads. */
 const IDLE = /^(0|ep_poll|do_epoll_wait|futex_\w+|__futex_wait|do_poll\w*|pipe_read|)$/;
 
-/** The state letter and the parent's pid. */
-const statusOf = (pid: number): { readonly letter: string; readonly parent: number } | null => {
+interface ProcessStatus {
+  readonly letter: string;
+  readonly parent: number;
+  /** In clock ticks since the boot. */
+  readonly started: number;
+}
+
+const statusOf = (pid: number): ProcessStatus | null => {
   const text = textOrEmpty(`/proc/${pid}/stat`);
-  const [letter = '', parent = ''] = text.slice(text.lastIndexOf(')') + 2).split(' ');
-  return text === '' ? null : { letter, parent: Number(parent) };
+  const {
+    0: letter = '',
+    1: parent,
+    19: started,
+  } = text.slice(text.lastIndexOf(')') + 2).split(' ');
+  return text === '' ? null : { letter, parent: Number(parent), started: Number(started) };
 };
 
 export const processFacts = (pid: number): ProcessFacts => {
@@ -41,6 +51,21 @@ const numbersIn = (path: string): number[] => {
   } catch {
     return [];
   }
+};
+
+const isOfThisUser = (pid: number): boolean =>
+  /^Uid:\s*(\d+)/m.exec(textOrEmpty(`/proc/${pid}/status`))?.[1] === `${process.getuid?.()}`;
+
+/** This user's processes that were started before this one, except its ancestors. */
+export const olderProcesses = (): number[] => {
+  const ancestors = new Set([process.pid]);
+  for (const pid of ancestors) ancestors.add(statusOf(pid)?.parent ?? 0);
+  const own = statusOf(process.pid)?.started ?? 0;
+  const isOlder = (pid: number): boolean =>
+    ((statusOf(pid)?.started ?? Infinity) - own || pid - process.pid) < 0;
+  return numbersIn('/proc').filter(
+    (pid) => !ancestors.has(pid) && isOfThisUser(pid) && isOlder(pid),
+  );
 };
 
 /** The first of `files` on which the process or one of its children holds a lock, or ''. */
