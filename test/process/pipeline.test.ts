@@ -2,10 +2,14 @@
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { cpSync, readdirSync, renameSync } from 'node:fs';
+import { cpSync, existsSync, readdirSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { openCoordinationForReading } from '../../src/fs/open.ts';
 import { readResults } from '../../src/index.ts';
+import { layout } from '../../src/records/layout.ts';
+import { EarlierResults } from '../../src/steps/earlier-results.ts';
 import { openStep } from '../../src/steps/step.ts';
 import { waitUntil } from './cli-helpers.ts';
 import { Shell } from './pipeline-helpers.ts';
@@ -24,6 +28,22 @@ const assertRefused = (
   const options = { from: [join(shell.path, from)], gathers: false, allowsFailed: false };
   const opening = openStep(options, { output, directory: join(output, '.flockstep') });
   return assert.rejects(opening, { exitCode, message });
+};
+
+/** Runs the job `a` again. Its master stalls right after its view, while a step polls the job once. */
+const pollStalledRun = async (
+  shell: Shell,
+  line: readonly [string, string],
+): Promise<EarlierResults> => {
+  const output = join(shell.path, 'a');
+  const directory = openCoordinationForReading(join(output, '.flockstep'));
+  const results = new EarlierResults({ name: 'a', directory, output }, 'origin', assert.fail);
+  const { child, ended } = shell.start(...line);
+  while (!existsSync(directory.hostPath(layout.view(2))) && child.exitCode === null) await sleep(1);
+  child.kill('SIGSTOP');
+  await results.poll().finally(() => child.kill('SIGCONT'));
+  assert.equal((await ended).status, 0);
+  return results;
 };
 
 test('with one slow item in the first step, the others finish the second step before it ends', async (context) => {
@@ -62,7 +82,8 @@ test('a failure two steps before blocks only its group, until the step between h
   assert.deepEqual(shell.lines('merged'), ['ann 1 2']);
   await shell.expect(1, 'run --from b --group-by who --output c --allow-failed', merging);
   shell.remove('bob2');
-  await shell.expect(0, ...first);
+  const stalled = await pollStalledRun(shell, first);
+  assert.ok(!stalled.hasEnded || stalled.news.size === 4, 'the old results are taken for final');
   assert.match(
     (await shell.expect(75, 'wait c')).stderr,
     /more may come.*b has not read the latest run of a/s,
