@@ -37,10 +37,7 @@ const outputOfProcess = (pid: number): string | null => {
     const program = realpathSync(resolve(directory, words[at - 1] ?? ''));
     const { values } = parseArgs({ args: words.slice(at), options: OPTIONS, strict: false });
     if (program !== realpathSync(process.argv[1] ?? '') || 'dry-run' in values) return null;
-    const output =
-      values.output ??
-      /(?:^|\0)FLOCKSTEP_OUTPUT=([^\0]+)/.exec(textOrEmpty(`/proc/${pid}/environ`))?.[1];
-    return resolve(directory, String(output ?? OUTPUT_DEFAULT));
+    return resolve(directory, String(values.output ?? OUTPUT_DEFAULT));
   } catch {
     // The process has ended, or the word before the command is no file.
     return null;
