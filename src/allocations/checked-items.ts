@@ -1,5 +1,6 @@
 /** The items that `submit` has found still to run. Readers show them until a master lists the inputs. */
 import type { OpenItem } from '../inputs/preview.ts';
+import { parseJsonLines } from '../words/json.ts';
 import { checkedInput, readStoredInput, type CheckedInput } from './stored-inputs.ts';
 import type { StoredSubmission } from './submission.ts';
 
@@ -24,12 +25,10 @@ export class CheckedItems {
   }
 }
 
-/** Throws E_RECORD. */
-export const readCheckedItems = ({ directory, record }: StoredSubmission): OpenItem[] => {
+/** Throws E_RECORD. Each pass over the result decodes the items one by one. */
+export const readCheckedItems = ({ directory, record }: StoredSubmission): Iterable<OpenItem> => {
   if (record.checked === undefined) return [];
   const file = { name: NAME, sha256: record.checked.sha256 };
-  const lines = readStoredInput(directory.root, record.continues ?? record.number, file)
-    .toString()
-    .split('\n');
-  return lines.slice(0, -1).map((line) => JSON.parse(line) as OpenItem);
+  const bytes = readStoredInput(directory.root, record.continues ?? record.number, file);
+  return { [Symbol.iterator]: () => parseJsonLines(bytes) as Generator<OpenItem> };
 };

@@ -9,7 +9,7 @@ import type { ResultsPlace } from '../job/locate.ts';
 import { findJob, portsOf, type JobReader } from '../job/open.ts';
 import type { ItemResult } from '../job/results/item-result.ts';
 import type { ListOptions } from '../job/results/job-listing.ts';
-import { listingOf, statusesOf, type Listing } from '../job/results/listing.ts';
+import { listingOf, type Listing } from '../job/results/listing.ts';
 import { jobOfResults, readListing } from '../job/results/results.ts';
 import { resultOf } from '../job/results/rows.ts';
 import { lastSelection } from '../ledger/selection/selections.ts';
@@ -35,14 +35,14 @@ export interface QueuedItem extends OpenItem {
 }
 
 function* withQueued(
-  stored: Iterable<ItemResult>,
-  queued: readonly QueuedItem[],
+  stored: Iterable<ItemResult> | null,
+  queued: Iterable<QueuedItem>,
 ): Generator<ItemResult> {
-  const named = new Map<string, ItemResult | undefined>(
-    queued.map(({ item = '' }) => [item, undefined]),
-  );
-  for (const result of stored) {
-    if (named.has(result.item)) named.set(result.item, result);
+  const named = new Map<string, Pick<ItemResult, 'content' | 'parameters'> | undefined>();
+  if (stored !== null) for (const { item = '' } of queued) named.set(item, undefined);
+  for (const result of stored ?? []) {
+    const { item, content, parameters } = result;
+    if (named.has(item)) named.set(item, { content, parameters });
     // The submission sets aside the waiting items that it does not name.
     else yield result.status === 'waiting' ? { ...result, current: false } : result;
   }
@@ -50,7 +50,10 @@ function* withQueued(
     const before = named.get(item);
     named.delete(item);
     yield {
-      ...resultOf(before?.item ?? '', { status: isCancelled ? 'failed' : 'waiting', path: null }),
+      ...resultOf(before === undefined ? '' : item, {
+        status: isCancelled ? 'failed' : 'waiting',
+        path: null,
+      }),
       ...(before === undefined ? {} : { content: before.content }),
       name,
       origin,
@@ -95,7 +98,7 @@ export class QueuedJob {
   }
 
   /** The items that requests have added, or made wait again, since the check. */
-  private async requested(known: ReadonlySet<string>): Promise<{
+  private async requested(): Promise<{
     added: QueuedItem[];
     retried: QueuedItem[];
   }> {
@@ -105,7 +108,7 @@ export class QueuedJob {
     for (const { request } of await itemRequests(ports, this.end, since))
       if (request.kind === 'add')
         for (const item of await readAddition(ports, this.end.state.epoch, request.addition))
-          if (!known.has(identityOf(item))) additions.set(identityOf(item), item);
+          additions.set(identityOf(item), item);
     if (this.job === null) {
       const added = [...additions.values()].map((item) => ({ ...item, isCancelled: false }));
       return { added, retried: [] };
@@ -115,7 +118,7 @@ export class QueuedJob {
     for (const { items, pending, failed } of (await this.job.ledger()).states)
       for (const item of [...pending, ...failed]) {
         const state = items.get(item);
-        if (state === undefined || known.has(identityOf(state))) continue;
+        if (state === undefined) continue;
         const isSteered = (state.request ?? 0) > since;
         const row = { ...state, item, isCancelled: state.phase === 'failed' };
         if (row.isCancelled && !isSteered) continue;
@@ -125,50 +128,55 @@ export class QueuedJob {
     return { added, retried };
   }
 
-  private async read(): Promise<{ items: QueuedItem[]; counts: LedgerCounts }> {
+  /** `added` and `retried` count the requested items that the check had not found. */
+  private async read(): Promise<{ items: Iterable<QueuedItem>; added: number; retried: number }> {
     const checked = this.checked === UNCHECKED ? [] : readCheckedItems(this.submission);
     const held = await readHeldCancels(portsOf(this.submission.directory), this.end);
-    const { added, retried } = await this.requested(new Set(checked.map(identityOf)));
-    const items = [...checked, ...added, ...retried].map(
-      (item: OpenItem & Partial<QueuedItem>) => ({
-        ...item,
-        isCancelled: item.isCancelled === true || held.has(item.name ?? ''),
-      }),
-    );
-    const cancelled = items.filter(({ isCancelled }) => isCancelled).length;
-    const { counts } = this.checked;
-    return {
-      items,
-      counts: {
-        ...counts,
-        items: counts.items + added.length,
-        pending: counts.pending + added.length + retried.length - cancelled,
-        failed: Math.max(0, counts.failed - retried.length) + cancelled,
+    const requested = await this.requested();
+    const unchecked = new Set([...requested.added, ...requested.retried].map(identityOf));
+    if (unchecked.size > 0) for (const item of checked) unchecked.delete(identityOf(item));
+    const added = requested.added.filter((item) => unchecked.has(identityOf(item)));
+    const retried = requested.retried.filter((item) => unchecked.has(identityOf(item)));
+    const items = {
+      *[Symbol.iterator](): Generator<QueuedItem> {
+        for (const item of checked) yield { isCancelled: held.has(item.name ?? ''), ...item };
+        for (const item of [...added, ...retried])
+          yield { ...item, isCancelled: item.isCancelled || held.has(item.name ?? '') };
       },
     };
+    return { items, added: added.length, retried: retried.length };
   }
 
-  /** The items that wait, or waited until they were cancelled. */
-  async items(): Promise<QueuedItem[]> {
+  /** The items that wait, or waited until they were cancelled. They can be read many times. */
+  async items(): Promise<Iterable<QueuedItem>> {
     return (await this.read()).items;
   }
 
   /** The counts that the job will have once its inputs are listed. */
   async counts(): Promise<LedgerCounts> {
     const { counts, request } = this.checked;
-    return this.end.state.lastOnItems > request ? (await this.read()).counts : counts;
+    if (this.end.state.lastOnItems <= request) return counts;
+    const { items, added, retried } = await this.read();
+    let cancelled = 0;
+    for (const { isCancelled } of items) if (isCancelled) cancelled += 1;
+    return {
+      ...counts,
+      items: counts.items + added,
+      pending: counts.pending + added + retried - cancelled,
+      failed: Math.max(0, counts.failed - retried) + cancelled,
+    };
   }
 
   /** An item that the ledger lacks has the key ''. */
   async listing(options: ListOptions, job = this.job): Promise<Listing> {
-    const stored = job === null ? null : await readListing({ ...options, unfinished: true }, job);
-    const rows = withQueued(stored?.rows() ?? [], await this.items());
-    return listingOf(rows, { ...options, areMarked: true });
+    return listingOf(await this.results(options, job), { ...options, areMarked: true });
   }
 
-  /** The rows of `listing`, all at once. */
-  async results(options: ListOptions): Promise<ItemResult[]> {
-    return [...(await this.listing(options)).rows(statusesOf(options))];
+  /** The rows of `listing`, unsorted. They can be read many times. */
+  async results(options: ListOptions, job = this.job): Promise<Iterable<ItemResult>> {
+    const stored = job === null ? null : await readListing({ ...options, unfinished: true }, job);
+    const queued = await this.items();
+    return { [Symbol.iterator]: () => withQueued(stored?.rows() ?? null, queued) };
   }
 }
 

@@ -21,14 +21,14 @@ import type { CommandValues } from '../command/expansion.ts';
 import type { ShardState } from '../ledger/rules/ledger.ts';
 import { contentOf, type NewItem } from '../ledger/rules/requests.ts';
 import { changesIn, countsOf, type Change } from '../ledger/rules/summary.ts';
-import type { LedgerCounts } from '../records/items/item.ts';
+import type { ItemState, LedgerCounts } from '../records/items/item.ts';
 import type { Job } from '../records/record-kinds.ts';
 import { roundRequest } from '../ledger/rules/rounds.ts';
 import { placeOf } from '../records/items/values.ts';
 import { followed, isCoordination } from '../job/locate.ts';
 import { findJob } from '../job/open.ts';
 import { SLOW_READ_BYTES } from '../inputs/files/identifier.ts';
-import { enteredJob, knownTo, newItemOf } from '../work/input-import.ts';
+import { BATCH, enteredJob, knownTo, newItemOf } from '../work/input-import.ts';
 import { readJob, warnOfUnusedIdentity } from '../ledger/selection/job-record.ts';
 import { ledgerCopy } from '../ledger/copy.ts';
 import { readLedger } from '../ledger/reader.ts';
@@ -50,14 +50,20 @@ import { programsOf, setupAsProgram } from '../workers/command/programs.ts';
 import { identityRuleOf } from '../records/legacy/identity-rule.ts';
 import { commandIdentity } from '../command/template.ts';
 
+export interface Names {
+  count: number;
+  /** As many as the preview has commands at most. */
+  readonly first: string[];
+}
+
 export interface RunPreview extends Preview {
   /** Left out where there is no job yet. */
   readonly job?: {
     /** The counts once all inputs are listed. */
     readonly counts: LedgerCounts;
     /** Names of the inputs that would not run again. */
-    readonly done: readonly string[];
-    readonly failed: readonly string[];
+    readonly done: Names;
+    readonly failed: Names;
     readonly changes: readonly Change[];
     /** The run would select exactly the items that the last one has selected. */
     readonly isSameSelection: boolean;
@@ -85,23 +91,49 @@ const storedJob = async (root: string, log: Log): Promise<StoredJob | null> => {
 const selectInputs = async (
   corpus: InputPort,
   selector: Selector,
-): Promise<
-  Pick<Preview, 'refused'> & { readonly found: readonly NewItem[]; readonly oldest: number }
-> => {
-  const found: NewItem[] = [];
+  namesMax: number,
+): Promise<Pick<Preview, 'refused'> & { done: Names; failed: Names; oldest: number }> => {
   const refused: { name: string; text: string }[] = [];
+  const done: Names = { count: 0, first: [] };
+  const failed: Names = { count: 0, first: [] };
+  let oldest = Infinity;
+  const corrected = new CorrectedInputs(selector);
+  const stateOf = (item: NewItem): ItemState | undefined => selector.stateOf(selector.keyOf(item));
+  const select = async (items: readonly NewItem[]): Promise<void> => {
+    for (const item of items) oldest = Math.min(oldest, stateOf(item)?.selection ?? -1);
+    await selector.add(items);
+    await corrected.withdrawFailed(items);
+    for (const item of items) {
+      const phase = stateOf(item)?.phase;
+      if (phase !== 'done' && phase !== 'committing' && phase !== 'failed') continue;
+      const names = phase === 'failed' ? failed : done;
+      if (names.count++ < namesMax) names.first.push(item.name ?? item.item);
+    }
+  };
+  const batch: NewItem[] = [];
   const known = knownTo(selector, selector.count);
   for await (const entry of corpus.scan({ rank: 0, size: 1, known })) {
-    if (entry.kind === 'input') found.push(newItemOf(entry.input));
+    if (entry.kind === 'input') batch.push(newItemOf(entry.input));
     if (entry.kind === 'refused') refused.push(entry);
+    if (batch.length === BATCH) await select(batch.splice(0));
   }
-  const oldest = found.reduce(
-    (least, item) => Math.min(least, selector.stateOf(selector.keyOf(item))?.selection ?? -1),
-    Infinity,
-  );
-  await selector.add(found);
-  await new CorrectedInputs(selector).withdrawFailed(found);
-  return { found, refused, oldest };
+  await select(batch);
+  return { done, failed, refused, oldest };
+};
+
+type Pending = ItemState & { readonly item: string };
+
+/** The `count` pending items with the lowest parameter "#". */
+const firstPending = (states: readonly ShardState[], count: number): Pending[] => {
+  const firstOf = (all: readonly Pending[]): Pending[] =>
+    all.toSorted((a, b) => placeOf(a.parameters) - placeOf(b.parameters) || 0).slice(0, count);
+  let found: Pending[] = [];
+  for (const { pending, items } of count === 0 ? [] : states)
+    for (const item of pending) {
+      found.push({ item, ...(items.get(item) as ItemState) });
+      if (found.length > count + BATCH) found = firstOf(found);
+    }
+  return firstOf(found);
 };
 
 const firstCommandValues = async (
@@ -109,16 +141,8 @@ const firstCommandValues = async (
   { corpus, output }: { readonly corpus: InputPort; readonly output: string },
   count: number,
 ): Promise<CommandValues[]> => {
-  const pending = states
-    .flatMap(({ pending: keys, items }) =>
-      [...keys].flatMap((item) => {
-        const state = items.get(item);
-        return state === undefined ? [] : [{ ...state, item }];
-      }),
-    )
-    .toSorted((a, b) => placeOf(a.parameters) - placeOf(b.parameters) || 0);
   const first: CommandValues[] = [];
-  for (const item of pending.slice(0, count)) {
+  for (const item of firstPending(states, count)) {
     const values = await commandValuesOf(corpus, { ...item, id: contentOf(item) }, output);
     if (values !== null) first.push(values);
   }
@@ -195,12 +219,8 @@ const previewInJob = async (
     await selector.add(items);
   if (options.explore !== undefined)
     for await (const entry of entriesOf(ports, epoch)) await selector.adopt(itemsOf(entry.inputs));
-  const { found, refused, oldest } = await selectInputs(corpus, selector);
+  const { done, failed, refused, oldest } = await selectInputs(corpus, selector, count);
   if (last !== null && retryFailed) await selector.retryFailed();
-  const namesIn = (...phases: readonly string[]): string[] =>
-    found
-      .filter((item) => phases.includes(selector.stateOf(selector.keyOf(item))?.phase ?? ''))
-      .map(({ name, item }) => name ?? item);
   if (onOpen !== undefined) reportOpen(states, onOpen);
   const items = selectedIn(states);
   return {
@@ -210,8 +230,8 @@ const previewInJob = async (
     job: {
       counts: countsOf(states),
       isSameSelection: !before.isIncomplete && oldest >= before.selection && items === before.items,
-      done: namesIn('done', 'committing'),
-      failed: namesIn('failed'),
+      done,
+      failed,
       changes: changesIn(states, round, verdicts),
       view,
       request: end.position,

@@ -63,7 +63,7 @@ type Counts = Pick<ListingReport, 'found' | 'added'>;
  * The number of inputs that one request adds to the ledger, so that an import takes few
  * transactions.
  */
-const BATCH = 1024;
+export const BATCH = 1024;
 const FROZEN_POLL_MS = 50;
 /** After its second scan, a master waits this long to count the inputs that other masters add. */
 const COUNT_MS = 500;

@@ -18,7 +18,7 @@ const outcomeOf = ({ status, reason }: ItemResult): CancelOutcome => {
 };
 
 /** The request names each item, so no other item that waits may have its name. */
-const checkUnique = (names: ReadonlySet<string>, results: readonly ItemResult[]): void => {
+const checkUnique = (names: ReadonlySet<string>, results: Iterable<ItemResult>): void => {
   const seen = new Map<string, ItemResult>();
   for (const result of results) {
     const { name, status, current } = result;
@@ -36,7 +36,10 @@ const checkUnique = (names: ReadonlySet<string>, results: readonly ItemResult[])
 /** `found` are the items to cancel, among all `results` of the queued job. */
 export const cancelInQueue = async (
   { steerable, queued }: { readonly steerable: Steerable; readonly queued: QueuedJob },
-  { found, results }: Record<'found' | 'results', readonly ItemResult[]>,
+  {
+    found,
+    results,
+  }: { readonly found: readonly ItemResult[]; readonly results: Iterable<ItemResult> },
 ): Promise<{ record: StoredRequest; confirmation: Confirmation }> => {
   const open = found.filter(({ status }) => status === 'waiting' || status === 'running');
   const names = new Set(open.flatMap(({ name, current }) => (current ? (name ?? []) : [])));

@@ -8,11 +8,13 @@ import { StoredLogs, storedSelector } from '../../steering/target.ts';
 import {
   ID_CHARACTERS_MIN,
   findResults,
+  fitsQuery,
   idOfFile,
   refuseAmbiguous,
   type FoundItem,
 } from '../../job/results/item-query.ts';
 import type { ItemResult } from '../../job/results/item-result.ts';
+import { listingOf } from '../../job/results/listing.ts';
 import { rowsForQueries } from '../../job/named-items.ts';
 import { cancelInQueue } from './cancel-queued.ts';
 import { NOT_BEGUN, queuedJob } from './queued.ts';
@@ -41,6 +43,14 @@ const OF_DEAD_HOLDER = 'is cancelled; its master had died or fallen silent';
 
 /** Resolves to at least the rows that these queries can mean. */
 type RowsFor = (queries: readonly string[]) => Promise<readonly ItemResult[]>;
+
+/** In the order of the inputs. */
+const rowsFitting = (rows: Iterable<ItemResult>, queries: readonly string[]): ItemResult[] => {
+  const fitting: ItemResult[] = [];
+  for (const row of rows)
+    if (queries.some((query) => fitsQuery(query, row.item, row))) fitting.push(row);
+  return [...listingOf(fitting, { areMarked: true }).rows()];
+};
 
 const itemOf = (fitting: readonly FoundItem<ItemResult>[], query: string): ItemResult => {
   const found = fitting.map(({ state }) => state);
@@ -92,7 +102,7 @@ const store = async (
   await checkRelease(steerable);
   if (queued !== null) {
     const results = await queued.results(options);
-    const found = await itemsOf(() => Promise.resolve(results), queries);
+    const found = await itemsOf((some) => Promise.resolve(rowsFitting(results, some)), queries);
     const stored = await cancelInQueue({ steerable, queued }, { found, results });
     return { ...stored, found, isQueued: true };
   }

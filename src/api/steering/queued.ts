@@ -51,11 +51,15 @@ export const countingQueued = async (
 ): Promise<(counts: ControlAdded) => ControlAdded> => {
   const named = items && new Set(items.map(identityOf));
   const all = (await (await QueuedJob.open(directory))?.items()) ?? [];
-  const known = all.filter((item) => named?.has(identityOf(item)) ?? item.isCancelled);
-  const cancelled = known.filter(({ isCancelled }) => isCancelled).length;
+  let [waiting, cancelled] = [0, 0];
+  for (const item of all) {
+    if (named?.has(identityOf(item)) === false) continue;
+    if (item.isCancelled) cancelled += 1;
+    else waiting += 1;
+  }
   return (counts) => {
     if (items === null) return { ...counts, added: Math.max(counts.added, cancelled) };
-    const open = Math.max(counts.open, known.length - cancelled);
+    const open = Math.max(counts.open, waiting);
     const failed = Math.max(counts.failed, retryFailed ? 0 : cancelled);
     const added = Math.max(0, counts.added + counts.open + counts.failed - open - failed);
     return { ...counts, added, open, failed };

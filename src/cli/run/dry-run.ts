@@ -5,7 +5,7 @@ import { eventLine } from '../../text/progress.ts';
 import { outsideLines } from '../../text/selection-text.ts';
 import { plural, printable } from '../../words/words.ts';
 import { silentLog, type Log } from '../../ports/log.ts';
-import { previewHost, type RunPreview } from '../../api/preview.ts';
+import { previewHost, type Names, type RunPreview } from '../../api/preview.ts';
 import { commandExpander, shellLine } from '../../command/expansion.ts';
 import { invariant } from '../../records/assert.ts';
 import { isDryRun, whyDryRun, type DryRun } from '../../records/generated/dry-run.ts';
@@ -16,12 +16,12 @@ import type { Settings } from './settings.ts';
 /** How many commands are listed, and how many done and failed items. `--verbose` lists all. */
 const SHOWN = 10;
 
-const namesLines = (title: string, names: readonly string[], shown: number): string[] => [
-  ...names.slice(0, shown).map((name) => `${title}: ${name}`),
-  ...(names.length > shown ? [`${title}: ${names.length - shown} more (--verbose lists all)`] : []),
+const namesLines = (title: string, { count, first }: Names): string[] => [
+  ...first.map((name) => `${title}: ${name}`),
+  ...(count > first.length ? [`${title}: ${count - first.length} more (--verbose lists all)`] : []),
 ];
 
-const summaryLines = ({ items, first, job }: RunPreview, shown: number): string[] => {
+const summaryLines = ({ items, first, job }: RunPreview): string[] => {
   const all = plural(items, 'item');
   const part = (of: number): string =>
     of > first.length ? `, of which these are the first ${first.length}` : '';
@@ -30,8 +30,8 @@ const summaryLines = ({ items, first, job }: RunPreview, shown: number): string[
   const { pending, failed } = counts;
   const failures = failed === 0 ? '' : `, ${failed} failed (--retry-failed runs them again)`;
   return [
-    ...namesLines('done', job.done, shown),
-    ...namesLines('failed', job.failed, shown),
+    ...namesLines('done', job.done),
+    ...namesLines('failed', job.failed),
     ...changes.map((change) => eventLine({ kind: 'command-changed', ...change }) ?? ''),
     ...outsideLines(counts),
     `${all}: ${items - pending - failed} done${failures}, ${pending} would run${part(pending)}; nothing was run`,
@@ -96,7 +96,7 @@ export const dryRun = async (settings: Settings, host: HostOptions): Promise<num
     refused.push({ name, text });
     await say(`input refused: ${name}: ${text}`);
   }
-  for (const line of quiet ? [] : summaryLines(found, shown)) await say(line);
+  for (const line of quiet ? [] : summaryLines(found)) await say(line);
   const record = recordOf(found, { commands, refused });
   if (json) await printJson(record);
   return record.exitCode;

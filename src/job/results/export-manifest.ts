@@ -6,7 +6,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { FlockstepError, errnoOf, storeError } from '../../records/errors.ts';
 import { appendLines } from '../../fs/user-files.ts';
-import { parseJson } from '../../words/json.ts';
+import { parseJsonLines } from '../../words/json.ts';
 
 export const MANIFEST = '.flockstep-export';
 
@@ -83,13 +83,13 @@ export const readManifest = (root: string): Map<string, ManifestEntry> => {
   const written = new Map<string, ManifestEntry>();
   if (names.length === 0) return written;
   // An interrupted export may have left a line incomplete.
-  for (const value of readFileSync(join(root, MANIFEST), 'utf8').split('\n').map(parseJson))
+  for (const value of parseJsonLines(readFileSync(join(root, MANIFEST))))
     if (isManifestEntry(value)) written.set(keyOf(value), value);
   return written;
 };
 
 export const manifestBytes = (entries: Iterable<ManifestEntry>): Buffer =>
-  Buffer.from([...entries].map((each) => `${JSON.stringify(each)}\n`).join(''));
+  Buffer.concat(Array.from(entries, (each) => Buffer.from(`${JSON.stringify(each)}\n`)));
 
 /** Returns a function that notes an entry as begun. Concurrent calls share one write. */
 export const beginnerIn = (root: string): ((entry: ManifestEntry) => Promise<void>) => {

@@ -214,8 +214,8 @@ export const inProcess = (): Product => {
           .map((each) => ('argv' in each ? each.argv : []));
         return {
           due: commands.map((argv) => inputOf(argv, invocation.cwd).label),
-          done: job?.done.length ?? 0,
-          failed: job?.failed.length ?? 0,
+          done: job?.done.count ?? 0,
+          failed: job?.failed.count ?? 0,
         };
       }),
     run: (invocation) =>
