@@ -97,7 +97,8 @@ const ROLL_BYTES_MAX = 1024;
 const isIrrelevant = (bytes: Buffer, { mentioning }: EndingsQuery): boolean => {
   const end = bytes.toString('latin1', Math.max(0, bytes.length - ROLL_BYTES_MAX));
   if (end.includes('"roll"') || !/"digest":"[0-9a-f]{64}"\}\n$/.test(end)) return false;
-  if (!bytes.includes('exitStatus')) return true;
+  // A search is several times as fast if the first letter is rare.
+  if (!bytes.includes('Status') || !bytes.includes('exitStatus')) return true;
   // A transaction holds a sealed result as a string, so its texts are escaped twice.
   const texts = mentioning?.map(escaped).flatMap((text) => [text, escaped(text)]);
   return texts !== undefined && !['"fail"', ...texts].some((text) => bytes.includes(text));

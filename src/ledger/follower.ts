@@ -14,7 +14,7 @@ import { withRetry } from '../ports/retry-policy.ts';
 import { FlockstepError } from '../records/errors.ts';
 import { layout } from '../records/layout.ts';
 import { JOB, type Job } from '../records/record-kinds.ts';
-import { readerContext, type LedgerReaderOptions } from './reader.ts';
+import { hasShards, readerContext, type LedgerReaderOptions } from './reader.ts';
 import type { ShardState } from './rules/ledger.ts';
 import { lastSelection } from './selection/selections.ts';
 import { ShardFollower, START, type ItemChange, type ShardPosition } from './shard/follower.ts';
@@ -111,10 +111,8 @@ export class LedgerFollower {
     const job = await this.#identify();
     if (job === null) return;
     if (this.#job === null) {
-      const { directory } = this.#ports;
-      const list = (): string[] | null => directory.listFresh(layout.shard(job.epoch, 0));
-      // The job may have ended before it created its ledger.
-      if ((await withRetry(directory, list)) === null) return;
+      const ports = this.#ports;
+      if (!(await withRetry(ports.directory, () => hasShards(ports, job.epoch)))) return;
       this.#open(job);
     }
     try {

@@ -37,14 +37,20 @@ export const readerContext = (options: LedgerReaderOptions, ports: LedgerPorts):
   beforeApply: (transaction) => options.applied?.(transaction),
 });
 
+/** False if the job ended before it created its ledger. A job that has begun to work must have one. */
+export const hasShards = ({ directory }: LedgerPorts, epoch: string): boolean => {
+  if (directory.listFresh(layout.shard(epoch, 0)) !== null) return true;
+  const names = directory.listFresh(layout.state(epoch)) ?? [];
+  return names.includes('job.json') && (names.includes('selections') || names.includes('logs'));
+};
+
 /** Reads each shard as far as fresh listings show it. */
 export const recoverShards = async (
   shards: readonly Pick<ShardReader, 'recover'>[],
   { epoch, origin }: LedgerReaderOptions,
   ports: LedgerPorts,
 ): Promise<void> => {
-  // The job may have ended before it created its ledger.
-  if (ports.directory.listFresh(layout.shard(epoch, 0)) === null) return;
+  if (!hasShards(ports, epoch)) return;
   const creator = origin ?? (await readJob(ports, epoch)).incarnation;
   for (const shard of shards) await shard.recover(creator);
 };
@@ -57,6 +63,15 @@ export const readItem = async (
   const reader = new ShardReader(readerContext(options, ports), shardOf(item, options.shards));
   await recoverShards([reader], options, ports);
   return reader.state.items.get(item);
+};
+
+/** Like `readLedger` for a caller that needs only `options.applied`. It holds one shard at a time. */
+export const replayLedger = async (
+  options: LedgerReaderOptions,
+  ports: LedgerPorts,
+): Promise<void> => {
+  for (let shard = 0; shard < options.shards; shard++)
+    await recoverShards([new ShardReader(readerContext(options, ports), shard)], options, ports);
 };
 
 export const readLedger = async (

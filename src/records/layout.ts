@@ -102,6 +102,8 @@ export const layout = {
   /** See ledger/shard/summaries.ts. */
   summaries: (epoch: string, shard: number): SharedPath =>
     `epochs/${epoch}/derived/summaries/${shard}`,
+  checkpoint: (epoch: string, shard: number, number: number): SharedPath =>
+    `epochs/${epoch}/derived/summaries/${shard}/${number}.checkpoint`,
   summary: (
     epoch: string,
     shard: number,

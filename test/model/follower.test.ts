@@ -244,3 +244,31 @@ test('a follower waits for a job, and tells a removed one from a replaced one', 
   consumer.restart();
   await assert.rejects(consumer.poll(), { code: 'E_DIRECTORY', details: { job: 'replaced' } });
 });
+
+test('a job whose first shard is gone counts as damaged, not as empty', async () => {
+  const history = await begin(1);
+  await history.kill();
+  const { files, directories } = history.world;
+  directories.add(`${layout.state(EPOCH)}/logs`);
+  for (const names of [files, directories])
+    for (const path of names.keys())
+      if (path.startsWith(layout.shard(EPOCH, 0))) names.delete(path);
+  await assert.rejects(new Consumer(history).poll(), { code: 'E_DIRECTORY' });
+});
+
+test('a follower refuses a log that lacks its position, as one that was put back from a copy', async () => {
+  const history = await begin(1);
+  const follower = new LedgerFollower(history.ports());
+  await history.kill();
+  await follower.advance();
+  const { job, shards } = follower.position as FollowPosition;
+  const refusal = { code: 'E_RECORD', message: /put back from a copy/ };
+  for (const shift of [-1, 0, 1]) {
+    const other = shards.map((each) => ({ ...each, number: each.number + shift, last: job }));
+    const from = { job, shards: other };
+    await assert.rejects(new LedgerFollower(history.ports(), { from }).advance(), refusal);
+  }
+  for (const state of follower.states())
+    history.world.files.delete(layout.transaction(EPOCH, state, state.number));
+  await assert.rejects(follower.advance(), refusal);
+});

@@ -1,4 +1,4 @@
-/** Every answer from packs and summaries equals that of a replay of all transactions. */
+/** Every answer from packs, summaries and checkpoints equals that of a replay of all transactions. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { latestFailures } from '../../src/job/latest-failures.ts';
@@ -24,6 +24,9 @@ const JOB = { epoch: EPOCH, shards: SHARDS, origin: ORIGIN, summariesUntil: Infi
 const summariesIn = ({ files }: World): string[] =>
   [...files.keys()].filter((path) => path.includes('/derived/'));
 
+const checkpointsIn = (world: World): string[] =>
+  summariesIn(world).filter((path) => path.endsWith('.checkpoint'));
+
 const read = async (world: World, options = {}) => {
   let replayed = 0;
   const applied = (): void => void replayed++;
@@ -31,7 +34,7 @@ const read = async (world: World, options = {}) => {
   return { states, replayed };
 };
 
-/** Removes, cuts, changes and swaps summaries, and brings back those that were seen earlier. */
+/** Removes, cuts, changes and swaps derived files, and brings back those that were seen earlier. */
 const spoil = (history: History, seen: Map<string, Uint8Array>): void => {
   const { world } = history;
   for (const path of summariesIn(world))
@@ -121,7 +124,7 @@ const cancelFromOutside = async (history: History): Promise<void> => {
 };
 
 test('every fast answer equals a full replay, after crashes and with summaries removed, stale or damaged', async (t) => {
-  const totals = { deaths: 0, skipped: 0, retired: 0 };
+  const totals = { deaths: 0, skipped: 0, retired: 0, checkpoints: 0 };
   const first = Number(FLOCKSTEP_FIRST_SEED);
   for (let seed = first; seed < first + SEEDS; seed++)
     await t.test(`seed ${seed}`, async () => {
@@ -135,6 +138,7 @@ test('every fast answer equals a full replay, after crashes and with summaries r
         if (ledger === null) totals.deaths += 1;
         else assertStates(history, ledger.states());
         const [fast, slow] = [await read(world), await read(world, { summariesUntil: 0 })];
+        totals.checkpoints += checkpointsIn(world).length;
         totals.skipped += slow.replayed - fast.replayed;
         assertStates(history, fast.states);
         assert.deepEqual(countsOf(fast.states), countsOf(slow.states));
@@ -185,6 +189,33 @@ test('a summary does not count once its last transaction was moved away or repla
   assert.equal(await size(), 1);
   await added(world, 2, [[5]]);
   assert.equal(await size(), 2);
+});
+
+test('an import ends with one checkpoint, which counts only while it is whole and of this log', async () => {
+  const world = new World(1);
+  const ledger = world.ledger({ incarnation: incarnationOf(1), shards: 1, packedItemsMin: 0 });
+  await ledger.recover();
+  for (const batch of [[1], [2, 3, 4]]) {
+    ledger.compact(true);
+    await ledger.add(batch.map(newItem));
+    ledger.compact();
+    for (let turn = 0; turn < 200; turn++) await world.clock.sleep(0);
+  }
+  await ledger.stop();
+  const found = async () => {
+    const { states, replayed } = await read(world, { shards: 1 });
+    return { items: states[0]?.items.size, replayed };
+  };
+  const [path = '', ...older] = checkpointsIn(world);
+  assert.deepEqual([await found(), older], [{ items: 4, replayed: 0 }, []]);
+  const bytes = world.files.get(path)?.bytes as Uint8Array;
+  for (let at = bytes.indexOf(0x0a); at < bytes.length; at += 7) {
+    world.files.set(path, { bytes: bytes.with(at, (bytes[at] as number) ^ 1), born: 0 });
+    assert.deepEqual(await found(), { items: 4, replayed: 3 }, `byte ${at}`);
+  }
+  world.files.set(path, { bytes, born: 0 });
+  world.files.delete([...world.files.keys()].find((each) => each.endsWith('/3.json')) ?? '');
+  assert.deepEqual(await found(), { items: 1, replayed: 2 });
 });
 
 test('only a snapshot with packs needs the capability, and it makes the summaries before it go', async () => {

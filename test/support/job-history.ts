@@ -152,7 +152,12 @@ export class JobHistory {
       selection: this.selection,
     };
     this.ledger = this.world.ledger(
-      { incarnation: incarnationOf(view), view, ...rules },
+      {
+        incarnation: incarnationOf(view),
+        view,
+        ...rules,
+        ...(view % 2 === 0 && { packedItemsMin: 0 }),
+      },
       this.life,
     );
     await this.ledger.recover();

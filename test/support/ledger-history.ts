@@ -73,7 +73,7 @@ export class History {
     const work = async (): Promise<void> => {
       for (let step = 0; step < steps; step++) {
         await this.#step(ledger);
-        ledger.compact(true);
+        ledger.compact(world.chance(0.7));
       }
       await ledger.stop();
     };

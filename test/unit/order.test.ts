@@ -93,6 +93,21 @@ test('P-167: a reordered list decides the order of the next run, and {#} and ran
   );
 });
 
+test('a failed item keeps its {#} when it is retried from a changed list', async () => {
+  const world = new World(1);
+  const before = await alone(world, { selection: 1 });
+  await before.add([listed(2)]);
+  await before.inputs.submit({ kind: 'cancel', item: listed(2).item, reason: 'cancelled' });
+  const ledger = await alone(world, {
+    incarnation: second,
+    view: 2,
+    selection: 2,
+    retriesFailed: true,
+  });
+  await ledger.add([listed(2, 1)]);
+  assert.equal((await ledger.claim(1))[0]?.parameters?.[0]?.value, '3');
+});
+
 test('P-167: no item is granted while an earlier one is still being added to another shard', async () => {
   const ledger = await alone();
   await ledger.add([listed(30)]);

@@ -269,3 +269,15 @@ test('a snapshot with a repeated or a cut pack is refused', () => {
     assert.deepEqual(restored(bytes), { ok: false, reason });
   }
 });
+
+test('items with very long values share a pack with fewer others, so that its text fits a string', () => {
+  const { packed } = new ItemTable();
+  const parameters = Array.from({ length: 250 }, (_, at) => ({
+    name: `${at}`,
+    value: 'x'.repeat(4096),
+  }));
+  for (let index = 0; index < 10; index++)
+    packed.add(itemOf(index), { ...doneState(0, ''), phase: 'pending', parameters });
+  assert.equal(packed.capture(0).length, 2);
+  assert.deepEqual(packed.state(packed.find(itemOf(9))).parameters, parameters);
+});

@@ -143,10 +143,6 @@ export class DoneTable {
     this.index.reserve(count);
   }
 
-  hasHash(hash: number): boolean {
-    return this.index.find(hash) >= 0;
-  }
-
   findKey(key: DataView, at: number): number {
     const { rows } = this;
     if (rows.count === 0) return -1;

@@ -59,6 +59,25 @@ export class HashIndex {
     this.count += 1;
   }
 
+  /**
+   * Adds the row `first + n` for each n from `from` below `to`, and returns the n at which it stopped:
+   * `to`, or one whose hash is known. Such a short loop lets the processor wait for several slots at once.
+   */
+  addWhileNew(hashes: Int32Array, first: number, from: number, to: number): number {
+    this.reserve(this.count + to - from);
+    const { slots } = this;
+    const mask = slots.length - 1;
+    for (let index = from; index < to; index++) {
+      const hash = hashes[index] as number;
+      let at = (hash << 1) & mask;
+      for (; slots[at] !== 0; at = (at + 2) & mask) if (slots[at + 1] === hash) return index;
+      slots[at] = first + index + 1;
+      slots[at + 1] = hash;
+      this.count += 1;
+    }
+    return to;
+  }
+
   /** The row must have been added with this hash. */
   delete(hash: number, row: number): void {
     const { slots } = this;

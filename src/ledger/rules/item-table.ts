@@ -78,9 +78,6 @@ export class ItemTable {
   private identities: IdentityIndex | null = null;
   private changes: Changes | null = null;
 
-  private readonly isHeldOrDone = (hash: number): boolean =>
-    this.heldHashes.find(hash) >= 0 || this.done.hasHash(hash);
-
   /** `shards` is the number of tables that share the job's memory. */
   constructor(shards = 1) {
     this.packed = new PackedTable(shards);
@@ -232,7 +229,7 @@ export class ItemTable {
 
   /** Like `set` for each item of a pack from a file. */
   restorePack(pack: Pack): void {
-    this.packed.restore(pack, this.isHeldOrDone, (key, at) => this.makeWay(key, at, false));
+    this.packed.restore(pack, (key, at) => this.makeWay(key, at, false));
   }
 
   /** Like `set` for each of these whole rows from a file. */

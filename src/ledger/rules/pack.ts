@@ -23,6 +23,10 @@ import { KEY_BYTES, viewOf } from './hash-index.ts';
 import { priorityOf } from './order.ts';
 
 export const PACK_ROWS = 128;
+/** A pack with values of this length takes no more items, because its text must fit one string. */
+const VALUE_CHARACTERS_MAX = 4 * 1024 * 1024;
+/** The length of V8's longest string. */
+const TEXT_BYTES_MAX = 2 ** 29 - 24;
 
 export const IDENTITY_AT = KEY_BYTES;
 const SELECTION_AT = IDENTITY_AT + 8;
@@ -96,6 +100,7 @@ export class Pack {
   used = 0;
   /** Every flag that any row has had, so that a search can skip the pack. */
   allFlags = 0;
+  private valueCharacters = 0;
   private readonly rows: Buffer;
   /** Null while `states` has the only copy of the states. */
   private text: Uint8Array | null = null;
@@ -116,10 +121,11 @@ export class Pack {
     const pack = new Pack(bytes.subarray(1, end));
     pack.count = count;
     pack.text = bytes.subarray(end);
-    for (let row = 0; row < count; row++) {
-      const phase = pack.flags(row) & ANY_PHASE;
+    for (let at = 1 + FLAGS_AT; at < end; at += ROW_BYTES) {
+      const flags = bytes[at] as number;
+      const phase = flags & ANY_PHASE;
       if (phase !== FLAG.pending && phase !== FLAG.failed && phase !== FLAG.withdrawn) return null;
-      pack.allFlags |= pack.flags(row);
+      pack.allFlags |= flags;
     }
     return pack;
   }
@@ -145,6 +151,10 @@ export class Pack {
     return Buffer.concat([Buffer.of(count), rows.subarray(0, count * ROW_BYTES), this.deflated()]);
   }
 
+  get isFull(): boolean {
+    return this.count === PACK_ROWS || this.valueCharacters >= VALUE_CHARACTERS_MAX;
+  }
+
   /** Only for a pack that was neither decoded from a file nor shrunk. */
   add(item: string, state: PackedState): number {
     const { rows, view } = this;
@@ -163,6 +173,7 @@ export class Pack {
     view.setUint8(at + FLAGS_AT, flags);
     view.setUint8(at + LINE_AT, this.count);
     this.allFlags |= flags;
+    for (const { value } of state.parameters ?? []) this.valueCharacters += value.length;
     this.states.push(state);
     this.text = null;
     return this.count++;
@@ -220,7 +231,7 @@ export class Pack {
   /** The lines of all items that the pack has ever had. */
   inflated(): Buffer {
     try {
-      return inflateRawSync(this.deflated());
+      return inflateRawSync(this.deflated(), { maxOutputLength: TEXT_BYTES_MAX });
     } catch (error) {
       throw malformed(messageOf(error));
     }

@@ -35,7 +35,6 @@ export type Group = keyof typeof GROUP_FLAGS;
 export type RowTest = (pack: Pack, row: number) => boolean;
 
 const hashes = new Int32Array(PACK_ROWS);
-const found = new Int32Array(PACK_ROWS);
 
 export class PackedTable {
   readonly counts: Record<Group, number> = { pending: 0, failed: 0, withdrawn: 0, setAside: 0 };
@@ -170,33 +169,32 @@ export class PackedTable {
     if (this.growing === null) this.packs.push((this.growing = new Pack()));
     const pack = this.growing;
     const row = pack.add(item, state);
-    this.enter(pack, this.end - 1, hashOfKey(pack.view, row * ROW_BYTES));
-    if (pack.count === PACK_ROWS) this.endGrowing();
+    this.byKey.add(hashOfKey(pack.view, row * ROW_BYTES), this.end - 1);
+    this.enter(pack, this.end - 1);
+    if (pack.isFull) this.endGrowing();
   }
 
   /**
    * Appends a pack from a file. `makeWay` must remove the item of a row from where it was. It is called
-   * only if the hash of the key is known here or `isElsewhere`.
+   * only if the hash of the key is known here, or if the pack has an item that was started, because no
+   * other can be held or done.
    */
-  restore(
-    pack: Pack,
-    isElsewhere: (hash: number) => boolean,
-    makeWay: (key: DataView, at: number) => void,
-  ): void {
+  restore(pack: Pack, makeWay: (key: DataView, at: number) => void): void {
     const { byKey } = this;
     const { view, count } = pack;
     this.endGrowing();
     const first = this.end;
-    // Short loops of their own let the processor wait for several slots of the index at once.
     for (let row = 0; row < count; row++) hashes[row] = hashOfKey(view, row * ROW_BYTES);
-    for (let row = 0; row < count; row++) found[row] = byKey.find(hashes[row] as number);
     // The pack counts as growing, so that it is not freed if it names an item twice.
     this.packs.push((this.growing = pack));
+    const hasStarted = (pack.allFlags & FLAG.started) !== 0;
     for (let row = 0; row < count; row++) {
-      const hash = hashes[row] as number;
-      const isHere = found[row] !== -1 || byKey.find(hash) >= 0;
-      if (isHere || isElsewhere(hash)) makeWay(view, row * ROW_BYTES);
-      this.enter(pack, first + row, hash);
+      const known = hasStarted ? row : byKey.addWhileNew(hashes, first, row, count);
+      for (; row < known; row++) this.enter(pack, first + row);
+      if (row === count) break;
+      makeWay(view, row * ROW_BYTES);
+      byKey.add(hashes[row] as number, first + row);
+      this.enter(pack, first + row);
     }
     this.growing = null;
   }
@@ -225,8 +223,8 @@ export class PackedTable {
       .flatMap((pack, index) => pack?.capture(index === 0 ? first % PACK_ROWS : 0) ?? []);
   }
 
-  /** Counts and indexes a new row. */
-  private enter(pack: Pack, entry: number, hash: number): void {
+  /** Counts a new row, and adds it to the indexes other than `byKey`. */
+  private enter(pack: Pack, entry: number): void {
     const row = entry % PACK_ROWS;
     const flags = pack.flags(row);
     const group = this.groupOf(pack, row);
@@ -234,7 +232,6 @@ export class PackedTable {
     // Access by a computed name is slow, and nearly all rows are pending.
     if (group === 'pending') this.counts.pending += 1;
     else this.counts[group] += 1;
-    this.byKey.add(hash, entry);
     if ((flags & FLAG.input) !== 0) this.byIdentity?.add(pack.identityHash(row), entry);
     if (group !== 'pending') return;
     this.queue?.add(entry);

@@ -19,7 +19,15 @@ import type {
 } from '../../records/items/item.ts';
 import { TRANSACTION_BYTES_MAX, TRANSACTION_OPERATIONS_MAX } from '../../records/limits.ts';
 import { nextToken } from './lease.ts';
-import { changedInput, isSelected, isSetAside, operationFor, type RerunRule } from './selection.ts';
+import {
+  changedInput,
+  isOutdated,
+  withPlaceOf,
+  isSelected,
+  isSetAside,
+  operationFor,
+  type RerunRule,
+} from './selection.ts';
 
 export interface NewItem extends ItemInput {
   /** SHA-256 of the content. It becomes the key, unless another input already has it. */
@@ -325,7 +333,16 @@ const namingOf = (found: NewItem, draft: Draft, rule: RerunRule): Operation | nu
   const isUnread = found.isFinished === true;
   if (isUnread && known.phase === 'done') return { kind: 'select', item };
   const named = isUnread ? known : found;
-  if (kind === 'again') return { kind, item, ...inputOf(named), token: known.grants };
+  if (kind === 'again') {
+    // A rerun numbers done items anew, because their rows lack the number, and so the failed ones too.
+    const isRetry = known.phase === 'failed' && !isOutdated(item, known, rule);
+    return {
+      kind,
+      item,
+      ...inputOf(isRetry ? withPlaceOf(known, named) : named),
+      token: known.grants,
+    };
+  }
   // A done item takes the time of its own file, so that the next run need not read it.
   const hasNewTime =
     found.modifiedNs !== undefined &&

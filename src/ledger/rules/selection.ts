@@ -68,24 +68,26 @@ export const operationFor = (
   return phase === 'failed' && rule.retriesFailed === true ? 'again' : 'select';
 };
 
+/** A known item keeps its `{#}`, because commands name their output after it. */
+export const withPlaceOf = (known: ItemState, found: ItemInput): ItemInput => {
+  const place = known.parameters?.find(({ name }) => name === PLACE);
+  if (place === undefined || found.parameters === undefined) return found;
+  const { position: _, ...others } = found;
+  const position = positionOf(found);
+  return {
+    ...others,
+    parameters: [place, ...valuesOf(found.parameters)] as Parameters,
+    ...(position === Number(place.value) || position === Infinity ? {} : { position }),
+  };
+};
+
 /**
  * The input with which a known item enters a selection. Null if it is unchanged, or if the item has
- * a result. The item keeps its `{#}`, because commands name their output after it, and its rank
- * unless it gets another.
+ * a result. The item keeps its rank unless it gets another.
  */
 export const changedInput = (known: ItemState, found: ItemInput): ItemInput | null => {
   if (hasResult(known)) return null;
-  const place = known.parameters?.find(({ name }) => name === PLACE);
-  const { position: _, ...others } = found;
-  const position = positionOf(found);
-  const placed =
-    place === undefined || found.parameters === undefined
-      ? found
-      : {
-          ...others,
-          parameters: [place, ...valuesOf(found.parameters)] as Parameters,
-          ...(position === Number(place.value) || position === Infinity ? {} : { position }),
-        };
+  const placed = withPlaceOf(known, found);
   const input = inputOf(known.rank === undefined ? placed : { rank: known.rank, ...placed });
   return JSON.stringify(input) === JSON.stringify(inputOf(known)) ? null : input;
 };

@@ -1,10 +1,10 @@
 /**
- * The lines that follow the header of a snapshot or a summary:
+ * The lines that follow the header of a snapshot, a summary or a checkpoint:
  *
  *   item lines    one flockstep-snapshot-item-v7 for an item that is not done
- *   pack lines    `p` and base64 of a pack of such items (pack.ts)
- *   done lines    `f` and base64 of rows: key (32) ‖ token (4) ‖ round (4) ‖ identity digest (16) ‖ mark (12),
- *                 or `t` and base64 of the same rows, each followed by its record digest (32)
+ *   pack lines    the tag `p` and a pack of such items (pack.ts)
+ *   done lines    `f` and rows: key (32) ‖ token (4) ‖ round (4) ‖ identity digest (16) ‖ mark (12),
+ *                 or `t` and the same rows, each followed by its record digest (32)
  *
  * An item that was done more than once has several rows. The row with the highest token counts,
  * unless the item is also in an item line or a pack. records/legacy/snapshot-rows.ts upgrades the
@@ -13,6 +13,7 @@
 import { isSnapshotItem, whySnapshotItem } from '../../records/generated/snapshot-item.ts';
 import type { ItemState } from '../../records/items/item.ts';
 import { upgradeDoneRows, type DoneRows } from '../../records/legacy/snapshot-rows.ts';
+import { UNTAGGED, type Line } from '../../records/items/snapshot-forms.ts';
 import { parseJson } from '../../words/json.ts';
 import { RECORD_BYTES, STORED_ROW_BYTES, type CapturedRows } from './done-table.ts';
 import { viewOf } from './hash-index.ts';
@@ -21,7 +22,6 @@ import { Pack } from './pack.ts';
 
 /** A multiple of three, so that base64 needs no padding. */
 const ROWS_PER_LINE = 768;
-export const NEWLINE = 0x0a;
 
 export interface CapturedLines {
   readonly items: readonly (readonly [string, ItemState])[];
@@ -41,7 +41,7 @@ export interface ParsedLines {
 const rowBytesOf = (hasRecords: boolean): number =>
   STORED_ROW_BYTES + (hasRecords ? RECORD_BYTES : 0);
 
-function* doneLines({ rows, entries }: CapturedLines, hasRecords: boolean): Generator<string> {
+function* doneLines({ rows, entries }: CapturedLines, hasRecords: boolean): Generator<Line> {
   const rowBytes = rowBytesOf(hasRecords);
   const ofKind = entries.filter((entry) => rows.hasRecord(entry) === hasRecords);
   for (let first = 0; first < ofKind.length; first += ROWS_PER_LINE) {
@@ -49,14 +49,14 @@ function* doneLines({ rows, entries }: CapturedLines, hasRecords: boolean): Gene
     const bytes = Buffer.alloc(ofLine.length * rowBytes);
     const view = viewOf(bytes);
     ofLine.forEach((entry, index) => rows.store(entry, view, index * rowBytes));
-    yield `${hasRecords ? 't' : 'f'}${bytes.toString('base64')}\n`;
+    yield { tag: hasRecords ? 't' : 'f', bytes };
   }
 }
 
-export function* encodeLines(captured: CapturedLines): Generator<string> {
+export function* encodeLines(captured: CapturedLines): Generator<Line> {
   for (const [item, { phase, ...others }] of captured.items)
-    yield `${JSON.stringify({ item, phase, ...others })}\n`;
-  for (const encode of captured.packs) yield `p${encode().toString('base64')}\n`;
+    yield { tag: UNTAGGED, bytes: Buffer.from(JSON.stringify({ item, phase, ...others })) };
+  for (const encode of captured.packs) yield { tag: 'p', bytes: encode() };
   yield* doneLines(captured, false);
   yield* doneLines(captured, true);
 }
@@ -81,33 +81,17 @@ const parseDone = (parsed: ParsedLines, { rows, hasRecords }: DoneRows): string 
 };
 
 /** Returns why the line is invalid, or ''. */
-const parseLine = (parsed: ParsedLines, line: Buffer): string => {
-  const tag = line.toString('latin1', 0, 1);
-  if (tag !== 'p' && tag !== 'f' && tag !== 't') {
-    const older = upgradeDoneRows(line, STORED_ROW_BYTES);
-    return older === null ? parseItem(parsed, line.toString('utf8')) : parseDone(parsed, older);
+export const parseLine = (parsed: ParsedLines, { tag, bytes }: Line): string => {
+  if (tag === UNTAGGED) {
+    const older = upgradeDoneRows(bytes, STORED_ROW_BYTES);
+    return older === null ? parseItem(parsed, bytes.toString('utf8')) : parseDone(parsed, older);
   }
-  const bytes = Buffer.from(line.toString('latin1', 1), 'base64');
   if (tag !== 'p') return parseDone(parsed, { rows: bytes, hasRecords: tag === 't' });
   const pack = Pack.decode(bytes);
   if (pack === null) return 'a line of packed items is not whole';
   parsed.packs.push(pack);
   return '';
 };
-
-/** Parses in steps. Returns the reason if a line is invalid. */
-export function* parseLines(body: Buffer): Generator<void, ParsedLines | string> {
-  const parsed: ParsedLines = { items: new Map(), packs: [], done: [], doneRows: 0 };
-  for (let start = 0; start < body.length;) {
-    const end = body.indexOf(NEWLINE, start);
-    if (end < 0) return 'its last line is not whole';
-    const reason = parseLine(parsed, body.subarray(start, end));
-    if (reason !== '') return reason;
-    start = end + 1;
-    yield;
-  }
-  return parsed;
-}
 
 /** Sets the items in steps. Done rows go first, because the other lines override them. */
 export function* applyLines(table: ItemTable, lines: ParsedLines): Generator<void, void> {

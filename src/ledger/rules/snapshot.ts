@@ -1,6 +1,7 @@
 /**
  * A snapshot is the state of a shard after its transactions 1 .. n, in one file. A summary has the
- * same format, but only the items that have changed `since` an earlier transaction.
+ * same format, but only the items that have changed `since` an earlier transaction. A checkpoint is
+ * a snapshot in the binary form (records/items/snapshot-forms.ts), after any transaction.
  *
  * The first line is a sealed flockstep-snapshot-v7 header with the length and SHA-256 of the other
  * lines (snapshot-lines.ts).
@@ -19,18 +20,16 @@ import type { ItemState } from '../../records/items/item.ts';
 import { segmentStart } from '../../records/segment.ts';
 import type { Changes } from './item-table.ts';
 import { beginSelection, emptyShard, type ShardState } from './ledger.ts';
+import { NEWLINE, TEXT, type Form } from '../../records/items/snapshot-forms.ts';
 import {
   applyLines,
   encodeLines,
-  NEWLINE,
-  parseLines,
+  parseLine,
   type CapturedLines,
   type ParsedLines,
 } from './snapshot-lines.ts';
 
 export { SNAPSHOT };
-
-const HASH_STEP_BYTES = 4 * 1024 * 1024;
 
 /** Runs all steps without a pause. */
 export const atOnce = <T>(steps: Generator<void, T>): T => {
@@ -72,12 +71,8 @@ const withStates = ({ items }: ShardState, keys: readonly string[]): [string, It
     return [item, state];
   });
 
-/**
- * Must be called right after a transaction that ends a segment. Unless `isPacked`, the snapshot needs
- * no capability, and every item that is not done is decoded.
- */
+/** Unless `isPacked`, the snapshot needs no capability, and every item that is not done is decoded. */
 export const captureShard = (state: ShardState, isPacked = false): CapturedShard => {
-  check(state.rolled === state.number, 'a shard is captured at the end of a segment');
   const { pending, leased, committing, failed, withdrawn, setAside } = state;
   const { packed, done } = state.items;
   // Indexes and packs keep their order, so that a restored shard grants items in the same order.
@@ -120,22 +115,19 @@ export const captureChanges = (
 export function* encodeSnapshot(
   captured: CapturedShard,
   incarnation: string,
+  form: Form = TEXT,
 ): Generator<void, Uint8Array> {
   const chunks: Buffer[] = [];
   const sum = createHash('sha256');
-  let bytes = 0;
   for (const line of encodeLines(captured)) {
-    const chunk = Buffer.from(line, 'utf8');
-    sum.update(chunk);
-    bytes += chunk.length;
-    chunks.push(chunk);
+    chunks.push(...form.write(line, sum));
     yield;
   }
   const header = sealRecord({
     schema: SNAPSHOT.schema as Snapshot['schema'],
     ...captured.header,
     incarnation,
-    bytes,
+    bytes: chunks.reduce((bytes, { length }) => bytes + length, 0),
     sha256: sum.digest('hex'),
   });
   return Buffer.concat([header, ...chunks]);
@@ -151,6 +143,7 @@ export interface ParsedSnapshot extends ParsedLines {
 export function* parseSnapshot(
   bytes: Uint8Array,
   { epoch, shard, shards }: Place,
+  form: Form = TEXT,
 ): Generator<void, ParsedSnapshot | string> {
   const buffer = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
   const end = buffer.indexOf(NEWLINE);
@@ -164,13 +157,17 @@ export function* parseSnapshot(
   if (body.length !== header.bytes)
     return `truncated: ${body.length} bytes follow the header, which says ${header.bytes}`;
   const sum = createHash('sha256');
-  for (let at = 0; at < body.length; at += HASH_STEP_BYTES) {
-    sum.update(body.subarray(at, at + HASH_STEP_BYTES));
+  const lines: ParsedLines = { items: new Map(), packs: [], done: [], doneRows: 0 };
+  let reason = '';
+  for (let start = 0; start < body.length;) {
+    const line = form.read(body, start, sum);
+    if (line === null) return form === TEXT ? 'its last line is not whole' : 'a line is damaged';
+    reason ||= parseLine(lines, line);
+    start = line.end;
     yield;
   }
   if (sum.digest('hex') !== header.sha256) return 'its checksum does not fit its content';
-  const lines = yield* parseLines(body);
-  return typeof lines === 'string' ? lines : { ...lines, header };
+  return reason === '' ? { ...lines, header } : reason;
 }
 
 /** Changes `state` in steps. It must be empty for a snapshot, and at `since` for a summary. */
@@ -191,13 +188,17 @@ export type Restored =
 
 const refuse = (reason: string): Restored => ({ ok: false, reason });
 
-/** Restores a shard from a snapshot file, in steps. */
-export function* decodeSnapshot(bytes: Uint8Array, place: Place): Generator<void, Restored> {
-  const parsed = yield* parseSnapshot(bytes, place);
+/** Restores a shard from a snapshot or a checkpoint, in steps. */
+export function* decodeSnapshot(
+  bytes: Uint8Array,
+  place: Place,
+  form: Form = TEXT,
+): Generator<void, Restored> {
+  const parsed = yield* parseSnapshot(bytes, place, form);
   if (typeof parsed === 'string') return refuse(parsed);
   const { header, items, packs, doneRows } = parsed;
   if (header.since !== undefined) return refuse('it holds only changes');
-  if (segmentStart(header.segment) !== header.number + 1)
+  if (form === TEXT && segmentStart(header.segment) !== header.number + 1)
     return refuse('the segment it names does not follow');
   const state = emptyShard(place.epoch, place.shard, place.shards);
   yield* applySnapshot(state, parsed);

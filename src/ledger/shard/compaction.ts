@@ -1,6 +1,6 @@
 /**
  * Decides when a shard starts a new segment, then writes its snapshot and retires what two
- * snapshots cover.
+ * snapshots cover. It also decides when a large shard gets a new checkpoint.
  *
  * A snapshot is due when the log has grown by the snapshot's estimated size, so all snapshots
  * together cost no more bytes than the log. It is also due after a fixed number of transactions,
@@ -11,6 +11,7 @@ import { SNAPSHOT_EVERY_FACTOR_MAX } from '../../records/limits.ts';
 import type { ShardState } from '../rules/ledger.ts';
 import { captureShard } from '../rules/snapshot.ts';
 import type { LedgerContext } from '../types.ts';
+import { writeCheckpoint } from './checkpoints.ts';
 import type { Snapshots } from './snapshots.ts';
 import { removeSummaries } from './summaries.ts';
 
@@ -29,6 +30,8 @@ export class Compaction {
   readonly #snapshots: Snapshots;
   /** The bytes of the transactions since the last roll. */
   #bytes = 0;
+  /** The last checkpoint of this master, and what has happened since. */
+  #checkpoint = { number: 0, bytes: 0, hasImported: false };
   #wantsRoll = false;
   #misses = 0;
   #notBeforeMs = Number.NEGATIVE_INFINITY;
@@ -43,11 +46,12 @@ export class Compaction {
 
   /** Call this after each applied transaction. */
   note(state: ShardState, bytes: number): void {
+    this.#checkpoint.bytes += bytes;
     if (state.rolled === state.number) this.#bytes = 0;
     else this.#bytes += bytes;
   }
 
-  /** Whether a snapshot is requested or being written, or a segment is being retired. */
+  /** Whether a snapshot is requested, it or a checkpoint is being written, or a segment is being retired. */
   get isBusy(): boolean {
     return this.#wantsRoll || this.#working !== null;
   }
@@ -72,6 +76,24 @@ export class Compaction {
     this.#wantsRoll = true;
     this.#misses = 0;
     return true;
+  }
+
+  /**
+   * A checkpoint is due after a snapshot, after an import, and when the log has grown by the
+   * checkpoint's size. During an import, the last of these would be outdated at once.
+   */
+  writeCheckpointIfDue(state: ShardState, isImporting: boolean): void {
+    const { number, rolled, items, shards } = state;
+    const last = this.#checkpoint;
+    const isLarge = items.size * shards >= (this.#context.packedItemsMin ?? PACKED_ITEMS_MIN);
+    last.hasImported ||= isImporting;
+    const hasGrown = last.hasImported || last.bytes >= items.size * PACKED_BYTES;
+    const isDue = rolled > last.number || (hasGrown && !isImporting);
+    if (!isLarge || !isDue || number === last.number || this.isBusy) return;
+    this.#checkpoint = { number, bytes: 0, hasImported: isImporting };
+    this.#work('a checkpoint could not be written', () =>
+      writeCheckpoint(this.#context, state, this.#snapshots),
+    );
   }
 
   /** Keys are digests, so the shards are about equally full. */

@@ -6,6 +6,8 @@
  * All started items are compared if a new selection has begun, or if a snapshot has replaced
  * transactions that were not read.
  */
+import { FlockstepError } from '../../records/errors.ts';
+import { layout } from '../../records/layout.ts';
 import type { ItemState, Operation } from '../../records/items/item.ts';
 import type { Transaction } from '../../records/record-kinds.ts';
 import {
@@ -47,6 +49,8 @@ export type ItemChange =
 export interface ShardPosition {
   /** The last transaction whose changes were reported. */
   readonly number: number;
+  /** Its digest. */
+  readonly last: string;
   readonly selection: number;
   /** Whether every ended item was in that selection. */
   readonly isAllCurrent: boolean;
@@ -56,7 +60,9 @@ interface Options extends Pick<EndingsQuery, 'mentioning'> {
   readonly position?: ShardPosition | undefined;
 }
 
-export const START: ShardPosition = { number: 0, selection: 0, isAllCurrent: true };
+export const START: ShardPosition = { number: 0, last: '', selection: 0, isAllCurrent: true };
+
+const LISTING_PAUSE_MS = 100;
 
 /** These operations neither end an item nor change one that has ended. */
 const UNREPORTED: ReadonlySet<Operation['kind']> = new Set([
@@ -130,6 +136,7 @@ export class ShardFollower {
     const listeners: Partial<ReaderContext> = {
       beforeApply: (transaction, state) => {
         context.beforeApply?.(transaction, state);
+        this.#checkPosition(transaction.number - 1, transaction.previous);
         if (transaction.number > this.#position.number) this.#noteTransaction(transaction, state);
       },
       onSnapshotLoaded: (before, after) => {
@@ -149,10 +156,37 @@ export class ShardFollower {
     return this.#position;
   }
 
-  /** Reads the log as far as fresh listings show it. `origin` is the creator of the job. */
+  /**
+   * Reads the log as far as fresh listings show it. `origin` is the creator of the job. Throws E_RECORD
+   * if the log no longer has the position, for longer than a listing can be stale.
+   */
   async read(origin: string): Promise<void> {
     await (this.#isRecovered ? this.#reader.readListed() : this.#reader.recover(origin));
     this.#isRecovered = true;
+    const { ports, visibilityPatienceMs } = this.#context;
+    const deadline = ports.clock.now() + visibilityPatienceMs;
+    while (this.#reader.listedUntil < this.#position.number) {
+      if (ports.clock.now() >= deadline) throw this.#lostPosition();
+      await ports.clock.sleep(LISTING_PAUSE_MS);
+      await this.#reader.readListed();
+    }
+    this.#checkPosition(this.state.number, this.state.last);
+  }
+
+  #checkPosition(number: number, digest: string): void {
+    const position = this.#position;
+    if (number > 0 && number === position.number && digest !== position.last)
+      throw this.#lostPosition();
+  }
+
+  #lostPosition(): FlockstepError {
+    const path = layout.shard(this.state.epoch, this.state.shard);
+    return new FlockstepError(
+      'E_RECORD',
+      `${this.#context.ports.directory.hostPath(path)}: records that were read here are gone; ` +
+        'if the job was put back from a copy, start this command again',
+      { details: { path } },
+    );
   }
 
   /** Yields at most one change for each item, and then moves the position to what was read. */
@@ -179,9 +213,9 @@ export class ShardFollower {
 
   /** Moves the position to what was read, without reporting the changes. */
   skip(): void {
-    const { number, selection, earlier, setAside } = this.state;
+    const { number, last, selection, earlier, setAside } = this.state;
     if (number <= this.#position.number) return;
-    this.#position = { number, selection, isAllCurrent: earlier + setAside.size === 0 };
+    this.#position = { number, last, selection, isAllCurrent: earlier + setAside.size === 0 };
     this.#priors.clear();
     this.#endings.clear();
     this.#applied.clear();

@@ -13,6 +13,7 @@ import { DAMAGE_TIMEOUT_MS, TRANSACTION_BYTES_MAX } from '../../records/limits.t
 import { TRANSACTION, type Transaction } from '../../records/record-kinds.ts';
 import type { ReaderContext } from '../types.ts';
 import { withRetry } from '../../ports/retry-policy.ts';
+import { loadCheckpoint } from './checkpoints.ts';
 import { damagedTransaction } from './errors.ts';
 import { isSequentialTooSlow } from '../../members/parallel-reads.ts';
 import { Snapshots } from './snapshots.ts';
@@ -46,6 +47,8 @@ export class ShardReader {
   readonly #onApplied: Listener | undefined;
   /** The duration of the last single read. */
   #readMs = 0;
+  /** The last transaction that the latest listing showed. */
+  listedUntil = 0;
   #parallelRead: Promise<void> | null = null;
 
   constructor(context: ReaderContext, shard: number, onApplied?: Listener) {
@@ -69,6 +72,8 @@ export class ShardReader {
     const deadline = ports.clock.now() + visibilityPatienceMs;
     if (this.#state.number === 0) this.#state = emptyShard(epoch, this.state.shard, shards, origin);
     if (isDeferred) return;
+    if (this.#state.number === 0 && this.#context.summariesUntil !== undefined)
+      this.#skipTo(await loadCheckpoint(this.#context, this.state.shard, this.snapshots));
     for (let pauseMs = 1; !(await this.#findBeginning()); pauseMs *= 2) {
       if (ports.clock.now() >= deadline)
         throw new FlockstepError(
@@ -107,7 +112,10 @@ export class ShardReader {
 
   /** Loads the newest snapshot if it is ahead of the state. Returns whether it did. */
   async loadNewerSnapshot(): Promise<boolean> {
-    const beyond = await this.snapshots.newest(this.#state.number);
+    return this.#skipTo(await this.snapshots.newest(this.#state.number));
+  }
+
+  #skipTo(beyond: ShardState | null): boolean {
     if (beyond === null || beyond.number <= this.#state.number) return false;
     const before = this.#state;
     this.#state = beyond;
@@ -120,7 +128,9 @@ export class ShardReader {
       const path = this.segmentPath;
       const { directory } = this.#context.ports;
       const names = await withRetry(directory, () => directory.listFresh(path));
-      await this.readUntil(Math.min(until, highestNumber(names ?? [], TRANSACTION_NAME)));
+      const highest = highestNumber(names ?? [], TRANSACTION_NAME);
+      this.listedUntil = names === null ? 0 : Math.max(highest, this.state.rolled);
+      await this.readUntil(Math.min(until, highest));
       // A missing segment may have been retired.
       if (names === null && (await this.loadNewerSnapshot())) continue;
       if (this.segmentPath === path) return;

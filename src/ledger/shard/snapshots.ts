@@ -77,7 +77,7 @@ export class Snapshots {
       // The file was removed or is not visible yet. A later listing finds it or a newer one.
       if (bytes === null) return null;
       const expected = { epoch, shard: this.#shard, shards };
-      const restored = await this.#inSlices(decodeSnapshot(bytes, expected));
+      const restored = await this.inSlices(decodeSnapshot(bytes, expected));
       if (restored.ok && restored.header.number === snapshotNumber(name)) return restored.state;
       reason = restored.ok ? 'it says another number than its name' : restored.reason;
     } catch (error) {
@@ -99,7 +99,7 @@ export class Snapshots {
     const { ports, epoch } = this.#context;
     const path = layout.snapshot(epoch, this.#shard, captured.header.number);
     try {
-      const bytes = await this.#inSlices(encodeSnapshot(captured, incarnation));
+      const bytes = await this.inSlices(encodeSnapshot(captured, incarnation));
       if (bytes.length > SNAPSHOT_BYTES_MAX)
         throw new FlockstepError('E_BUDGET', `it would have ${bytes.length} bytes`);
       for (const capability of captured.header.requires ?? [])
@@ -167,12 +167,16 @@ export class Snapshots {
     };
   }
 
-  async #inSlices<T>(steps: Generator<void, T>): Promise<T> {
-    const pace = this.pacer();
-    for (;;) {
+  /** Runs the steps, and yields to timers between slices of time. Throws once the ledger has ended. */
+  async inSlices<T>(steps: Generator<void, T>): Promise<T> {
+    const { clock } = this.#context.ports;
+    for (let sliceEnd = clock.now() + SLICE_MS; ;) {
       const step = steps.next();
       if (step.done === true) return step.value;
-      await pace();
+      if (clock.now() >= sliceEnd) {
+        await clock.sleep(1);
+        sliceEnd = clock.now() + SLICE_MS;
+      }
       const ended = this.#context.ended();
       if (ended !== null) throw ended;
     }

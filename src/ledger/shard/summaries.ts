@@ -39,7 +39,7 @@ interface Stretch {
   readonly number: number;
 }
 
-const unlessUnreadable = <T>(read: () => T | null): T | null => {
+export const unlessUnreadable = <T>(read: () => T | null): T | null => {
   try {
     return read();
   } catch (error) {
@@ -57,23 +57,29 @@ export const listSummaries = ({ ports, epoch }: ReaderContext, shard: number): S
     })
     .toSorted((a, b) => a.since - b.since);
 
+/**
+ * Whether the segment has this very transaction. The log may have been put back from a copy, or have
+ * lost its last transaction.
+ */
+export const isInLog = (
+  { ports, epoch }: ReaderContext,
+  place: Pick<ShardState, 'shard' | 'segment'>,
+  { number, last }: Pick<ShardState, 'number' | 'last'>,
+): boolean => {
+  const path = layout.transaction(epoch, place, number);
+  const bytes = unlessUnreadable(() => ports.directory.readFresh(path, TRANSACTION_BYTES_MAX));
+  return bytes !== null && sealedDigest(bytes) === last;
+};
+
 /** Moves `state` to the end of the stretch, if its summary is valid and follows the state. */
-export const applySummary = (
-  { ports }: ReaderContext,
-  state: ShardState,
-  stretch: Stretch,
-): void => {
-  const { epoch, shard } = state;
-  const read = (path: string, bytesMax: number): Uint8Array | null =>
-    unlessUnreadable(() => ports.directory.readFresh(path, bytesMax));
-  const bytes = read(layout.summary(epoch, shard, stretch), SNAPSHOT_BYTES_MAX);
+export const applySummary = (context: ReaderContext, state: ShardState, stretch: Stretch): void => {
+  const path = layout.summary(state.epoch, state.shard, stretch);
+  const bytes = unlessUnreadable(() => context.ports.directory.readFresh(path, SNAPSHOT_BYTES_MAX));
   const parsed = bytes === null ? '' : atOnce(parseSnapshot(bytes, state));
   if (typeof parsed === 'string') return;
-  const { since, number, last } = parsed.header;
-  if (since !== state.last || number !== stretch.number) return;
-  // The log may have been put back from a copy, or have lost its last transaction.
-  const end = read(layout.transaction(epoch, state, number), TRANSACTION_BYTES_MAX);
-  if (end !== null && sealedDigest(end) === last) atOnce(applySnapshot(state, parsed));
+  const { header } = parsed;
+  if (header.since !== state.last || header.number !== stretch.number) return;
+  if (isInLog(context, state, header)) atOnce(applySnapshot(state, parsed));
 };
 
 /** Removes the summaries that a snapshot at `number` has made needless. */

@@ -4,7 +4,7 @@
  * Such an item is identified by its values and their names. Its input position does not count, so a
  * row that moves stays the same item.
  */
-import { createHash } from 'node:crypto';
+import { hash } from 'node:crypto';
 import type { Parameters } from './item.ts';
 
 /** The name of the parameter that holds an item's input position, counted from 1. */
@@ -26,10 +26,10 @@ export const textOfValues = (parameters?: Parameters): string | null => {
 
 /** The content digest of an item of values. */
 export const digestOfValues = (parameters: Parameters): string =>
-  createHash('sha256')
-    .update('flockstep-values-v1\0')
-    .update(JSON.stringify(valuesOf(parameters).map(({ name, value }) => [name, value])))
-    .digest('hex');
+  hash(
+    'sha256',
+    `flockstep-values-v1\0${JSON.stringify(valuesOf(parameters).map(({ name, value }) => [name, value]))}`,
+  );
 
 const VARIABLE = /^[A-Za-z_][A-Za-z0-9_]{0,127}$/;
 /**

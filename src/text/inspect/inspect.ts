@@ -80,6 +80,7 @@ import {
   describeMarker,
   describeLog,
   describeListing,
+  describeSnapshot,
   describeLogIndex,
   describeNotes,
   textOf,
@@ -99,6 +100,7 @@ import { REPLY } from '../../records/generated/reply.ts';
 import { CALL_COMMIT } from '../../records/generated/call-commit.ts';
 import { CALL_LIFE } from '../../records/generated/call-life.ts';
 import { CALL_SNAPSHOT } from '../../records/generated/call-snapshot.ts';
+import { SNAPSHOT } from '../../records/generated/snapshot.ts';
 import { STORED_LISTING } from '../../records/generated/stored-listing.ts';
 import { COVERAGE } from '../../records/generated/coverage.ts';
 import { parseJson } from '../../words/json.ts';
@@ -203,6 +205,7 @@ const ROWS: ReadonlyMap<string, Row> = new Map<string, Row>([
   ...rows('mark', ['flockstep-directory-v1'], describeMarker),
   ...rows('notes', ['flockstep-note-v1'], describeNotes, INSPECT_BYTES_MAX),
   ...rows('log', ['flockstep-log-v1'], describeLog, INSPECT_BYTES_MAX),
+  ...rows('snapshot', readableVersions(SNAPSHOT), describeSnapshot, INSPECT_BYTES_MAX),
   ...rows('listing', [STORED_LISTING.schema], describeListing, INSPECT_BYTES_MAX),
   ...rows('log index', ['flockstep-log-index-v1'], describeLogIndex, INSPECT_BYTES_MAX),
 ]);

@@ -2,9 +2,12 @@
  * Describes the files that are not sealed records: the marker of a directory, a master's log and
  * notes, lock files, and the payloads of an exchange.
  */
+import { createHash } from 'node:crypto';
 import { contentDigest } from '../../records/content.ts';
 import { isDirectory } from '../../records/generated/directory.ts';
 import { openRecord } from '../../records/envelope.ts';
+import { SNAPSHOT } from '../../records/generated/snapshot.ts';
+import { BINARY, TEXT } from '../../records/items/snapshot-forms.ts';
 import { STORED_LISTING } from '../../records/generated/stored-listing.ts';
 import { isLogIndex } from '../../records/generated/log-index.ts';
 import { isLogRecord, type LogRecord } from '../../records/generated/log-record.ts';
@@ -79,6 +82,24 @@ export const describeListing = (bytes: Uint8Array): Description | string => {
   if (contentDigest(bytes.subarray(end)) !== sha256) return 'its checksum does not fit its content';
   const transactions = shards.reduce((sum, { number }) => sum + number, 0);
   return { headline: `the rows of \`results\` after ${plural(transactions, 'transaction')}` };
+};
+
+/** Also describes a summary and a checkpoint, which have the same header. */
+export const describeSnapshot = (bytes: Uint8Array): Description | string => {
+  const end = bytes.indexOf(0x0a) + 1;
+  const opened = openRecord(bytes.subarray(0, end), SNAPSHOT);
+  if (!opened.ok) return opened.reason;
+  const { shard, number, since, sha256 } = opened.value;
+  const body = Buffer.from(bytes.buffer, bytes.byteOffset + end, bytes.length - end);
+  const isWhole = [TEXT, BINARY].some((form) => {
+    const sum = createHash('sha256');
+    let start = 0;
+    while (start < body.length) start = form.read(body, start, sum)?.end ?? Infinity;
+    return start === body.length && sum.digest('hex') === sha256;
+  });
+  if (!isWhole) return 'its checksum does not fit its content';
+  const what = since === undefined ? 'the items' : 'the changed items';
+  return { headline: `${what} of shard ${shard} after ${plural(number, 'transaction')}` };
 };
 
 export const describeNotes = (bytes: Uint8Array): Description => {
