@@ -31,6 +31,8 @@ const OPEN_JOB_LINE = [
   ...['--', 'sh', '-c', 'echo "$1"; sleep 1', 'sh', '{}'],
 ];
 const POLL_MS = 200;
+/** The master works this long for each item after its listing, before it is asked or stopped. */
+const WORK_MS_PER_ITEM = 0.003;
 
 const measure = async (cwd: string, name: string, words: readonly string[]): Promise<Cost> => {
   const beganMs = performance.now();
@@ -61,7 +63,11 @@ const measureCommands = async (cwd: string, state: string, item: number): Promis
 /** Runs the job until it has listed its inputs, and then calls `meanwhile`. */
 const withMaster = async (
   cwd: string,
-  { name, isKilled }: { readonly name: string; readonly isKilled: boolean },
+  {
+    name,
+    items,
+    isKilled,
+  }: { readonly name: string; readonly items: number; readonly isKilled: boolean },
   meanwhile?: () => Promise<Cost[]>,
 ): Promise<Cost[]> => {
   const [program = '', ...words] = [...FLOCKSTEP, ...OPEN_JOB_LINE];
@@ -77,6 +83,7 @@ const withMaster = async (
       if ((master.exitCode ?? master.signalCode) !== null) throw new Error(`${name}: ${said}`);
       await sleep(POLL_MS);
     }
+    await sleep(items * WORK_MS_PER_ITEM);
     const processorSeconds = processorMsOfTree(master.pid as number) / 1000;
     const others = (await meanwhile?.()) ?? [];
     const peak = /VmHWM:\s*(\d+)/.exec(readFileSync(`/proc/${master.pid}/status`, 'utf8'));
@@ -90,11 +97,11 @@ const withMaster = async (
 const measureOpen = async (cwd: string, items: number): Promise<Cost[]> => {
   const lines = Array.from({ length: items }, (_, index) => `${index + 1}\n`);
   writeFileSync(join(cwd, 'list'), lines.join(''));
-  const first = { name: '`run`, until all inputs are listed', isKilled: true };
+  const first = { name: '`run`, until all inputs are listed', items, isKilled: true };
   return [
     ...(await withMaster(cwd, first, () => measureCommands(cwd, 'running', items))),
     ...(await measureCommands(cwd, 'killed', items - 1)),
-    ...(await withMaster(cwd, { name: 'the same `run` line again', isKilled: false })),
+    ...(await withMaster(cwd, { name: 'the same `run` line again', items, isKilled: false })),
     ...(await measureCommands(cwd, 'stopped', items - 2)),
   ];
 };
@@ -103,9 +110,9 @@ const measureDone = async (cwd: string, items: number): Promise<Cost[]> => {
   const output = await makeLargeJob(cwd, { items });
   return [
     await measure(cwd, '`status`', ['status', output]),
-    await measure(cwd, '`results --csv`, from the ledger', ['results', output, '--csv']),
-    await measure(cwd, '`results --csv` again', ['results', output, '--csv']),
-    await measure(cwd, 'the same `run` line again', LARGE_JOB_LINE),
+    await measure(cwd, 'the same `run` line again, with its sorting', LARGE_JOB_LINE),
+    await measure(cwd, '`results --csv`', ['results', output, '--csv']),
+    await measure(cwd, '`report`', ['report', output, '-o', 'report.html']),
   ];
 };
 

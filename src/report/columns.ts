@@ -3,6 +3,7 @@ import { itemWord } from '../words/words.ts';
 import type { ItemResult } from '../job/results/item-result.ts';
 import { causeOf } from './causes.ts';
 import type { AttemptColumns, Cause, ItemColumns, Parameter, ReportData } from './data.ts';
+import { PackedList, type Packed } from './packed-list.ts';
 
 /** An attempt after which the item was tried again. */
 export interface EarlierAttempt {
@@ -14,15 +15,17 @@ export interface EarlierAttempt {
 }
 
 /**
- * The input of `reportData`. Inherited fields are copied as they are. Times are Unix milliseconds.
+ * The input of `packedReport`. Inherited fields are copied as they are. Times are Unix milliseconds.
  */
 export interface JobFacts extends Pick<
   ReportData,
-  'madeAt' | 'place' | 'state' | 'events' | 'commands' | 'machines' | 'proof' | 'coverage' | 'bugs'
+  'madeAt' | 'place' | 'state' | 'commands' | 'machines' | 'proof' | 'coverage' | 'bugs'
 > {
   /** They are read twice, and none is kept. */
   readonly results: Iterable<ItemResult>;
   readonly attempts: readonly EarlierAttempt[];
+  /** Takes the end of the last command. */
+  readonly events: (endedAt: number) => ReportData['events'];
 }
 
 const LETTERS: Readonly<Record<ItemResult['status'], string>> = {
@@ -44,16 +47,20 @@ const FIELDS_MAX = 24;
 /** The other headings of the table of items (page/items.ts). */
 const HEADINGS = ['item', 'status', 'exit', 'took', 'tries', 'host', 'began', 'last line'];
 
-/** Stores each distinct text once and gives it an index. */
+const REMEMBERED_TEXTS_MAX = 100_000;
+
+/** Gives each text an index. A text is stored again only if very many others came in between. */
 class StringTable {
-  readonly list: string[] = [];
+  readonly list = new PackedList<string>();
   private readonly indexes = new Map<string, number>();
 
   indexOf(text: string): number {
     const known = this.indexes.get(text);
     if (known !== undefined) return known;
+    if (this.indexes.size === REMEMBERED_TEXTS_MAX) this.indexes.clear();
     this.indexes.set(text, this.list.length);
-    return this.list.push(text) - 1;
+    this.list.push(text);
+    return this.list.length - 1;
   }
 }
 
@@ -81,33 +88,41 @@ const shortLine = (line: string): string =>
 
 const OTHERS = 'other causes';
 
-/** The failed items by their cause, with the last line of the first. */
-type Failures = Map<string, { readonly items: number[]; readonly said: string }>;
+/** By their text. `number` counts them in the order of their first items. */
+type Failures = Map<string, { readonly first: Cause; readonly number: number; count: number }>;
 
-const noteFailure = (failures: Failures, result: ItemResult, index: number): void => {
-  const { reason, finding, lastLine } = result;
-  const text = causeOf({ name: nameOf(result), reason, finding, last: lastLine });
-  if (!failures.has(text)) failures.set(text, { items: [], said: lastLine });
-  failures.get(text)?.items.push(index);
+/** Returns the number of the cause. */
+const noteFailure = (failures: Failures, result: ItemResult, item: number): number => {
+  const { reason, finding, lastLine: said } = result;
+  const text = causeOf({ name: nameOf(result), reason, finding, last: said });
+  const failure = failures.get(text) ?? {
+    first: { text, item, said },
+    number: failures.size,
+    count: 0,
+  };
+  failures.set(text, failure);
+  failure.count += 1;
+  return failure.number;
 };
 
-/** Most frequent first. Fills the column `cause`. */
-const causesOf = (failures: Failures, cause: number[]): Cause[] => {
-  const sorted = [...failures].toSorted(([, a], [, b]) => b.items.length - a.items.length);
-  const rest = sorted.splice(CAUSES_MAX).map(([, failed]) => failed);
-  if (rest[0] !== undefined)
-    sorted.push([OTHERS, { items: rest.flatMap(({ items }) => items), said: rest[0].said }]);
-  return sorted.map(([text, { items, said }], place): Cause => {
-    for (const item of items) cause[item] = place;
-    return { text, item: items[0] ?? 0, said };
-  });
+/** The causes with the most frequent first, and the column of their `numbers` as places in that list. */
+const causesOf = (
+  failures: Failures,
+  numbers: PackedList<number>,
+): { causes: Cause[]; cause: PackedList<number> } => {
+  const sorted = [...failures.values()].toSorted((a, b) => b.count - a.count);
+  const places = new Map(sorted.map(({ number }, place) => [number, Math.min(place, CAUSES_MAX)]));
+  return {
+    causes: sorted
+      .slice(0, CAUSES_MAX + 1)
+      .map(({ first }, place) => (place < CAUSES_MAX ? first : { ...first, text: OTHERS })),
+    cause: numbers.map((number) => places.get(number) ?? -1),
+  };
 };
-
-const unknownColumn = (count: number): number[] => Array.from({ length: count }, () => -1);
 
 interface TextColumn {
   readonly words: StringTable;
-  readonly value: number[];
+  readonly value: PackedList<number>;
   readonly store: ReturnType<typeof budgeted>;
 }
 
@@ -115,42 +130,38 @@ interface TextColumn {
 class NamedColumns {
   private readonly parameters = new Map<string, TextColumn>();
   private readonly fields = new Map<string, TextColumn>();
-  private readonly count: number;
-
-  constructor(count: number) {
-    this.count = count;
-  }
 
   add({ parameters, fields = [] }: ItemResult, index: number): void {
     for (const { name, value } of parameters) {
       const column =
         name === '#' ? undefined : this.columnIn(this.parameters, name, PARAMETERS_MAX);
-      if (column !== undefined) column.value[index] = column.words.indexOf(value);
+      column?.value.padTo(index, -1).padTo(index + 1, column.words.indexOf(value));
     }
     for (const { name, text } of fields) {
       const column = this.columnIn(this.fields, name, FIELDS_MAX);
       if (column !== undefined && text !== '')
-        column.value[index] = column.store(column.words, shortLine(text));
+        column.value.padTo(index, -1).padTo(index + 1, column.store(column.words, shortLine(text)));
     }
   }
 
   /** As in `results`, a field with another column's name gets a leading dot. */
-  all(): Parameter[] {
+  all(count: number): Packed<Parameter>[] {
     const taken = new Set([...HEADINGS, ...this.parameters.keys()]);
     // The fields share one budget, which the first of them use first.
     const store = budgeted('…');
     const fields = [...this.fields].map(([name, column]) => {
       const words = new StringTable();
-      const value = column.value.map((at) =>
-        at < 0 ? at : store(words, column.words.list[at] ?? ''),
-      );
+      const texts = [...column.words.list];
+      const value = column.value
+        .padTo(count, -1)
+        .map((at) => (at < 0 ? at : store(words, texts[at] ?? '')));
       const heading = taken.has(name) || /^$|^\./.test(name) ? `.${name}` : name;
       return { name: shortLine(heading), values: words.list, value };
     });
     const parameters = [...this.parameters].map(([name, { words, value }]) => ({
       name,
       values: words.list,
-      value,
+      value: value.padTo(count, -1),
     }));
     return [...parameters, ...fields];
   }
@@ -163,7 +174,7 @@ class NamedColumns {
     if (!columns.has(name) && columns.size < most)
       columns.set(name, {
         words: new StringTable(),
-        value: unknownColumn(this.count),
+        value: new PackedList(),
         store: budgeted('…'),
       });
     return columns.get(name);
@@ -174,6 +185,7 @@ interface Survey {
   readonly count: number;
   /** The earliest start. */
   readonly from: number;
+  readonly endedAt: number;
   /** The attempts that are not the last of their item, which the item columns have. */
   readonly earlier: readonly (EarlierAttempt & { readonly index: number })[];
 }
@@ -183,9 +195,11 @@ const surveyOf = ({ results, attempts, madeAt }: JobFacts): Survey => {
   const lasts = new Map<string, { index: number; startedAt: number | null }>();
   let from = attempts.reduce((first, { startedAt }) => Math.min(first, startedAt), madeAt);
   let count = 0;
-  for (const { item, startedAt } of results) {
+  let endedAt = 0;
+  for (const { item, startedAt, durationMs } of results) {
     if (attempted.has(item)) lasts.set(item, { index: count, startedAt });
     from = Math.min(from, startedAt ?? from);
+    endedAt = Math.max(endedAt, (startedAt ?? 0) + (durationMs ?? 0));
     count += 1;
   }
   const earlier = attempts.flatMap((attempt) => {
@@ -193,7 +207,7 @@ const surveyOf = ({ results, attempts, madeAt }: JobFacts): Survey => {
     const isEarlier = last !== undefined && last.startedAt !== attempt.startedAt;
     return isEarlier ? [{ ...attempt, index: last.index }] : [];
   });
-  return { count, from, earlier };
+  return { count, from, endedAt, earlier };
 };
 
 const retriedOf = ({ earlier, from }: Survey, hosts: StringTable): AttemptColumns => ({
@@ -204,15 +218,16 @@ const retriedOf = ({ earlier, from }: Survey, hosts: StringTable): AttemptColumn
   worker: earlier.map(({ worker }) => worker),
 });
 
-type NumberColumn = Exclude<keyof ItemColumns, 'names' | 'status' | 'cause'>;
+type NumberColumn = Exclude<keyof ItemColumns, 'names' | 'status'>;
 
-export const reportData = (facts: JobFacts): ReportData => {
+export const packedReport = (facts: JobFacts): Packed<ReportData> => {
   const { results, attempts: _, events, ...rest } = facts;
   const survey = surveyOf(facts);
-  const { count, from } = survey;
+  const { count, from, endedAt } = survey;
   const [hosts, outcomes, lines] = [new StringTable(), new StringTable(), new StringTable()];
   const storeLine = budgeted('');
-  const numberOf: Record<NumberColumn, (result: ItemResult) => number> = {
+  const failures: Failures = new Map();
+  const numberOf: Record<NumberColumn, (result: ItemResult, index: number) => number> = {
     start: ({ startedAt }) => (startedAt === null ? -1 : startedAt - from),
     took: ({ durationMs }) => durationMs ?? -1,
     host: ({ host }) => (host === null ? -1 : hosts.indexOf(host)),
@@ -223,37 +238,41 @@ export const reportData = (facts: JobFacts): ReportData => {
       status === 'failed' ? lines.indexOf(lastLine) : storeLine(lines, shortLine(lastLine)),
     cpu: ({ cpuMs }) => cpuMs ?? -1,
     memory: ({ peakMemoryBytes: bytes }) => (bytes === null ? -1 : Math.round(bytes / 2 ** 20)),
+    cause: (result, index) =>
+      result.status === 'failed' ? noteFailure(failures, result, index) : -1,
   };
   const keys = Object.keys(numberOf) as NumberColumn[];
-  const empty = Object.fromEntries(keys.map((key) => [key, unknownColumn(count)]));
-  const numbers = empty as Record<NumberColumn, number[]>;
-  const names: string[] = [];
-  const letters: string[] = [];
+  const empty = Object.fromEntries(keys.map((key) => [key, new PackedList<number>()]));
+  const numbers = empty as Record<NumberColumn, PackedList<number>>;
+  const names = new PackedList<string>();
+  const letters = Buffer.alloc(count);
   const words: Record<number, string> = {};
-  const failures: Failures = new Map();
-  const named = new NamedColumns(count);
+  const named = new NamedColumns();
   for (const result of results) {
-    const index = names.push(nameOf(result)) - 1;
-    letters.push(LETTERS[result.status]);
-    for (const key of keys) numbers[key][index] = numberOf[key](result);
+    const index = names.length;
+    names.push(nameOf(result));
+    letters.write(LETTERS[result.status], index);
+    for (const key of keys) numbers[key].push(numberOf[key](result, index));
     const word = itemWord(result.name, result.item);
     if (result.name !== null && word !== result.name) words[index] = word;
-    if (result.status === 'failed') noteFailure(failures, result, index);
     named.add(result, index);
   }
-  const cause = unknownColumn(count);
+  const { causes, cause } = causesOf(failures, numbers.cause);
   return {
     version: 1,
     ...rest,
     from,
-    items: { names, status: letters.join(''), ...numbers, cause },
+    items: { names, status: letters.toString(), ...numbers, cause },
     retried: retriedOf(survey, hosts),
-    parameters: named.all(),
+    parameters: named.all(count),
     words,
     hosts: hosts.list,
     outcomes: outcomes.list,
     lines: lines.list,
-    causes: causesOf(failures, cause),
-    events: events.map((event) => ({ ...event, at: event.at === null ? null : event.at - from })),
+    causes,
+    events: events(endedAt).map((event) => ({
+      ...event,
+      at: event.at === null ? null : event.at - from,
+    })),
   };
 };

@@ -50,12 +50,18 @@ export interface Totals {
   readonly atOnce: number;
 }
 
+export type StatusCounts = Pick<Totals, 'done' | 'failed' | 'running' | 'waiting'>;
+
+export const statusCounts = (letters: string): StatusCounts => {
+  const count = { d: 0, f: 0, r: 0, w: 0 };
+  for (const letter of letters) count[letter as keyof typeof count] += 1;
+  return { done: count.d, failed: count.f, running: count.r, waiting: count.w };
+};
+
 export const totalsOf = (
   { items, state, madeAt, from }: ReportData,
   spans: readonly Span[],
 ): Totals => {
-  const count = { d: 0, f: 0, r: 0, w: 0 };
-  for (const letter of items.status) count[letter as keyof typeof count] += 1;
   let commandMs = 0;
   let pausedMs = 0;
   let last = 0;
@@ -68,10 +74,7 @@ export const totalsOf = (
   // Uses `last` and not `wallMs`, because the start times of running commands are unknown.
   const atOnce = last > pausedMs ? commandMs / (last - pausedMs) : 0;
   return {
-    done: count.d,
-    failed: count.f,
-    running: count.r,
-    waiting: count.w,
+    ...statusCounts(items.status),
     wallMs,
     pausedMs,
     commandMs,

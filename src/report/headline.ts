@@ -1,7 +1,7 @@
 /** Texts that both the `report` command and the page use: the title, counts and lists of hosts. */
 import { plural, printable } from '../words/words.ts';
 import type { ReportData } from './data.ts';
-import type { Totals } from './figures.ts';
+import type { StatusCounts } from './figures.ts';
 
 const STATES: Readonly<Record<ReportData['state'], string>> = {
   finished: 'Finished',
@@ -13,7 +13,7 @@ const STATES: Readonly<Record<ReportData['state'], string>> = {
 
 export const countText = (count: number): string => count.toLocaleString('en');
 
-const itemsText = ({ done, failed, running, waiting }: Totals): string => {
+const itemsText = ({ done, failed, running, waiting }: StatusCounts): string => {
   const left = running + waiting;
   if (done + failed + left === 0) return 'no items';
   if (failed + left === 0) return `${done === 1 ? '1 item' : `all ${countText(done)} items`} done`;
@@ -27,7 +27,7 @@ const itemsText = ({ done, failed, running, waiting }: Totals): string => {
 
 export const headlineOf = (
   { state, bugs }: Pick<ReportData, 'state' | 'bugs'>,
-  totals: Totals,
+  totals: StatusCounts,
 ): string =>
   `${STATES[state]}: ${bugs === undefined ? '' : `${plural(bugs, 'bug')}; `}${itemsText(totals)}`;
 

@@ -3,10 +3,11 @@
  * compressed base64, which a browser cannot mistake for markup, and are displayed only as text. The
  * section of bugs is markup, which bugs.ts has escaped.
  */
-import { gzipSync } from 'node:zlib';
+import { createGzip } from 'node:zlib';
 import type { ReportData } from './data.ts';
-import { spansOf, totalsOf } from './figures.ts';
+import { statusCounts } from './figures.ts';
 import { headlineOf } from './headline.ts';
+import { jsonParts, type Packed } from './packed-list.ts';
 
 /** Placeholders in the built page. */
 const PLACES = {
@@ -18,9 +19,21 @@ const GENERATOR = '<meta name="generator" content="flockstep report" />';
 
 export const isReportPage = (beginning: string): boolean => beginning.includes(GENERATOR);
 
-export const pageOf = (page: string, data: ReportData, bugs = ''): string => {
-  const headline = headlineOf(data, totalsOf(data, spansOf(data)));
-  const packed = gzipSync(JSON.stringify(data), { level: 9 }).toString('base64');
+const gzipped = async (parts: Iterable<string>): Promise<Buffer> => {
+  const gzip = createGzip();
+  const chunks = gzip.toArray() as Promise<Buffer[]>;
+  for (const part of parts) await new Promise((resolve) => void gzip.write(part, resolve));
+  gzip.end();
+  return Buffer.concat(await chunks);
+};
+
+export const pageOf = async (
+  page: string,
+  data: Packed<ReportData>,
+  bugs = '',
+): Promise<string> => {
+  const headline = headlineOf(data, statusCounts(data.items.status));
+  const packed = (await gzipped(jsonParts(data))).toString('base64');
   // The headline needs no escaping: it has only fixed words and numbers.
   return page
     .split(PLACES.headline)

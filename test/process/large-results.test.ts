@@ -1,8 +1,8 @@
 /** The stored listing of a job that is large enough to get one, on real files and a real terminal. */
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
-import { existsSync, truncateSync } from 'node:fs';
-import { join } from 'node:path';
+import { existsSync, readdirSync, truncateSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import { test } from 'node:test';
 import { makeLargeJob } from '../../bench/large-job.ts';
 import { noteEndOfRun, storeListingIfDue } from '../../src/cli/run/listing-ahead.ts';
@@ -14,7 +14,7 @@ import { isLong } from '../support/long.ts';
 import { capture, CLI } from '../support/processes.ts';
 import { flockstep } from './cli-helpers.ts';
 
-test('a long run stores the listing, which gives the same rows until the job changes', async (t) => {
+test('a run that finishes a large job stores the listing, which gives the same rows until the job changes', async (t) => {
   const cwd = temporaryDirectory(t);
   const output = await makeLargeJob(cwd, { items: STORED_ROWS_MIN + 1, done: STORED_ROWS_MIN });
   const place = { output, dir: join(output, '.flockstep'), quiet: true };
@@ -25,18 +25,26 @@ test('a long run stores the listing, which gives the same rows until the job cha
     assert.ok(!ended.stderr.includes('\r'), 'only a terminal shows progress');
     return ended.stdout;
   };
-  const isStoredAfter = async (elapsedSeconds: number, remaining: number): Promise<boolean> => {
-    noteEndOfRun(place, { items: 1_000_000, elapsedSeconds, remaining, exitCode: 0 });
+  const isStoredAfter = async (items: number, remaining: number): Promise<boolean> => {
+    noteEndOfRun(place, { items, remaining, exitCode: 0 });
     await storeListingIfDue();
     return existsSync(listing);
   };
-  assert.equal(await isStoredAfter(60, 0), false);
-  assert.equal(await isStoredAfter(3600, 1), false);
-  assert.equal(await isStoredAfter(3600, 0), true);
+  assert.equal(await isStoredAfter(STORED_ROWS_MIN - 1, 0), false);
+  assert.equal(await isStoredAfter(1_000_000, 1), false);
+  assert.equal(await isStoredAfter(1_000_000, 0), true);
   const names = Array.from({ length: STORED_ROWS_MIN }, (_, index) => index + 1);
   const rows = names.map((name) => `${name}\tresult of ${name}\n`).join('');
   assert.equal(await ask('results out --columns input,last'), rows);
   assert.match(await ask(`inspect ${listing}`), /the rows of `results`/);
+  const derived = join(dirname(listing), 'summaries/0');
+  const files = ['.jsonl', '.checkpoint'].map((end) =>
+    join(derived, readdirSync(derived).find((name) => name.endsWith(end)) ?? end),
+  );
+  assert.match(
+    await ask(`inspect ${files.join(' ')}`),
+    /changed items of shard 0.*the items of shard 0/s,
+  );
   await ask(`cancel out ${STORED_ROWS_MIN + 1}`);
   assert.equal(await ask('results out --failed --columns input'), `${STORED_ROWS_MIN + 1}\n`);
   truncateSync(listing, 100_000);

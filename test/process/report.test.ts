@@ -4,7 +4,7 @@ import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import type { Page } from 'playwright-core';
-import { reportData } from '../../src/report/columns.ts';
+import { packedReport } from '../../src/report/columns.ts';
 import { pageOf } from '../../src/report/page.ts';
 import type { ItemResult } from '../../src/job/results/item-result.ts';
 import { NOT_MEASURED } from '../../src/job/results/measures.ts';
@@ -155,10 +155,10 @@ test(
       place: '/out',
       state: 'finished',
     } as const;
-    const told = { events: [], commands: [], machines: [], proof: '' };
-    const data = reportData({ ...facts, ...told, results: manyResults() });
+    const told = { events: () => [], commands: [], machines: [], proof: '' };
+    const data = packedReport({ ...facts, ...told, results: manyResults() });
     const page = readFileSync(join(repository, 'dist/src/report/page.html'), 'utf8');
-    const text = pageOf(page, data);
+    const text = await pageOf(page, data);
     assert.ok(text.length < 5_000_000, `${text.length} bytes`);
     writeFileSync(file, text);
     const browser = await openBrowser(programPath('chromium'));

@@ -2,7 +2,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { causeOf, folded } from '../../src/report/causes.ts';
-import { reportData, type JobFacts } from '../../src/report/columns.ts';
+import type { JobFacts } from '../../src/report/columns.ts';
+import { reportData } from '../support/report-data.ts';
 import { eventsOf, machinesOf } from '../../src/report/events.ts';
 import { hostsOf, progressOf, spansOf, timesOf, totalsOf } from '../../src/report/figures.ts';
 import { headlineOf } from '../../src/report/headline.ts';
@@ -40,7 +41,7 @@ const result = (name: string, more: Partial<ItemResult> = {}): ItemResult => ({
 
 const facts = (results: readonly ItemResult[], more: Partial<JobFacts> = {}): JobFacts => ({
   ...{ results, attempts: [], madeAt: BEGAN + 60_000, place: '/out', state: 'finished' },
-  ...{ events: [], commands: [], machines: [], proof: '', ...more },
+  ...{ events: () => [], commands: [], machines: [], proof: '', ...more },
 });
 
 const failure = (name: string, lastLine: string, reason = 'exit status 3'): ItemResult =>
@@ -313,4 +314,12 @@ test('hosts that are alike are told together', () => {
     { hosts: ['a', 'b'], masters: 2, kernel: 'Linux 6', mount: 'nas:/x nfs4 (rw)' },
     { hosts: ['c'], masters: 1, kernel: 'Linux 6', mount: 'nas:/y nfs4 (rw)' },
   ]);
+});
+
+test('columns that are longer than a compressed block arrive whole', () => {
+  for (const length of [4096, 4097, 9000]) {
+    const names = Array.from({ length }, (_, index) => `é "${index}"`);
+    const { items } = reportData(facts(names.map((name) => failure(name, 'wrong'))));
+    assert.deepEqual([items.names, items.cause], [names, names.map(() => 0)]);
+  }
 });

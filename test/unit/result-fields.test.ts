@@ -6,7 +6,7 @@ import { csvText, jsonLines, linesText } from '../../src/cli/commands/results-te
 import { fieldNamesOf, fieldsOf } from '../../src/job/results/fields.ts';
 import type { ItemResult } from '../../src/job/results/item-result.ts';
 import { NOT_MEASURED } from '../../src/job/results/measures.ts';
-import { reportData } from '../../src/report/columns.ts';
+import { reportData } from '../support/report-data.ts';
 import { EVERYTHING, Selection } from '../../src/report/selection.ts';
 
 const result = (line: string, parameters: ItemResult['parameters'] = []): ItemResult => ({
@@ -136,7 +136,7 @@ test('CSV keeps the -nan of printf as it is', async () => {
 test('the report has a column for each field, which sorts by value', () => {
   const lines = ['{"v":0.5,"host":"<b>"}', '{"v":0.25}', 'text', '{"v":-3}', '{"v":1e-3}'];
   const data = reportData({
-    ...{ madeAt: 2, place: 'out', state: 'finished', events: [], commands: [], machines: [] },
+    ...{ madeAt: 2, place: 'out', state: 'finished', events: () => [], commands: [], machines: [] },
     ...{ proof: '', attempts: [], results: lines.map((line) => result(line)) },
   });
   assert.deepEqual(data.parameters[1], {

@@ -7,7 +7,7 @@ import { replaceFile } from '../../fs/user-files.ts';
 import { lockText } from '../../text/status-text.ts';
 import { plural, printable } from '../../words/words.ts';
 import { bugsSection, isOpenBug, type BugFacts } from '../../report/bugs.ts';
-import { reportData, type JobFacts } from '../../report/columns.ts';
+import { packedReport, type JobFacts } from '../../report/columns.ts';
 import { eventsOf, machinesOf } from '../../report/events.ts';
 import { History } from '../../report/history.ts';
 import { isReportPage, pageOf } from '../../report/page.ts';
@@ -63,22 +63,19 @@ const readFacts = async (options: ListOptions): Promise<Facts> => {
       results,
       state: waits ?? (queued === null ? 'unknown' : 'stopped'),
       attempts,
-      events: [],
+      events: () => [],
       commands: [],
       machines: [],
       proof: '',
     };
   const { commands, ...records } = recordsOf(job.directory, job.view.epoch);
-  let endedAt = 0;
-  for (const { startedAt, durationMs } of results)
-    endedAt = Math.max(endedAt, (startedAt ?? 0) + (durationMs ?? 0));
   const { campaign } = state;
   const found = campaign && { campaign, bugs: (await bugsOf(job)).bugs };
   return {
     results,
     state: waits ?? STATES[state.phase],
     attempts,
-    events: eventsOf({ ...records, losses }, endedAt),
+    events: (endedAt) => eventsOf({ ...records, losses }, endedAt),
     commands,
     machines: machinesOf(records.views, records.evidence),
     proof: lockText(state.proof),
@@ -132,10 +129,10 @@ export const report = async (parsed: Parsed): Promise<number> => {
   const target = isPrinted ? null : targetOf(typed, values.yes ?? false);
   const { output, dir } = placeOfResults(parsed.operands[0], namedPlace(parsed));
   const { found, ...facts } = await readFacts({ output, dir, unfinished: true });
-  const data = reportData({ ...facts, madeAt: Date.now(), place: output });
+  const data = packedReport({ ...facts, madeAt: Date.now(), place: output });
   const read: BugFacts['readHead'] = (path, bytesMax) => headOrNull(join(output, path), bytesMax);
   const bugs = found && bugsSection({ ...found, place: output, readHead: read });
-  const text = pageOf(readFileSync(PAGE, 'utf8'), data, bugs);
+  const text = await pageOf(readFileSync(PAGE, 'utf8'), data, bugs);
   if (target === null) {
     await printData(text);
     return 0;

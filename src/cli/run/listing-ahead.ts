@@ -1,17 +1,15 @@
 /**
- * After a long run has finished a large job, lets `results` store its listing, so that the user's first
+ * After a run has finished a large job, lets `results` store its listing, so that the user's first
  * `results` begins at once. It runs last and in a child process, so it cannot change how the run ends.
  */
+import { STORED_ROWS_MIN } from '../../job/results/job-listing.ts';
 import type { Report } from '../../records/generated/report.ts';
 import { printMessage } from '../output.ts';
 import { listen } from '../signals.ts';
 import { spawnSelf } from '../spawn-self.ts';
 
-const ITEMS_MIN = 100_000;
-/** A row takes about 0.1 ms, so the listing adds at most a twentieth to such a run. */
-const RUN_MS_PER_ITEM_MIN = 2;
-/** The share of the run's time after which the listing is given up. */
-const TIME_SHARE_MAX = 0.1;
+/** A row takes about 0.1 ms. The limit keeps a hanging file system from holding an allocation. */
+const TIMEOUT_MS_PER_ITEM = 2;
 
 interface Place {
   readonly output: string;
@@ -24,14 +22,12 @@ let due: (Place & { readonly timeoutMs: number }) | null = null;
 /** Call this in the process that prints the report of the whole job. */
 export const noteEndOfRun = (
   place: Place,
-  report: Pick<Report, 'items' | 'remaining' | 'elapsedSeconds' | 'exitCode'>,
+  report: Pick<Report, 'items' | 'remaining' | 'exitCode'>,
 ): void => {
   const { items, remaining, exitCode } = report;
-  const elapsedMs = 1000 * report.elapsedSeconds;
-  const isWorth = items >= ITEMS_MIN && elapsedMs >= items * RUN_MS_PER_ITEM_MIN;
   const isFinished = remaining === 0 && exitCode <= 1;
-  const timeoutMs = Math.min(elapsedMs * TIME_SHARE_MAX, items * RUN_MS_PER_ITEM_MIN);
-  due = isWorth && isFinished ? { ...place, timeoutMs } : null;
+  const timeoutMs = items * TIMEOUT_MS_PER_ITEM;
+  due = items >= STORED_ROWS_MIN && isFinished ? { ...place, timeoutMs } : null;
 };
 
 export const storeListingIfDue = async (): Promise<void> => {
@@ -43,7 +39,7 @@ export const storeListingIfDue = async (): Promise<void> => {
   const stopListening = listen(() => child.abandon());
   child.setDeadline(timeoutMs);
   // The listing is stored before the first row is printed.
-  child.readLines(() => child.abandon());
+  child.readLines(() => child.signal('SIGKILL'));
   if (!quiet)
     await printMessage(
       'flockstep: sorting the results for `flockstep results`; Ctrl-C skips this\n',

@@ -1,9 +1,11 @@
 /** Makes the listing of a job from its ledger, or takes the one that an earlier reader has stored. */
 import { basename } from 'node:path';
 import { LedgerFollower, type FollowPosition } from '../../ledger/follower.ts';
+import { replayLedger } from '../../ledger/reader.ts';
 import { maybeMentioning, maybeWithLastPart } from '../../ledger/rules/item-search.ts';
 import type { ItemTable } from '../../ledger/rules/item-table.ts';
 import type { ShardState } from '../../ledger/rules/ledger.ts';
+import { readJob } from '../../ledger/selection/job-record.ts';
 import { readRepublished } from '../../ledger/selection/published-names.ts';
 import { readSources } from '../../ledger/selection/source-catalog.ts';
 import { hasEnded, type EndedItem } from '../../ledger/shard/follower.ts';
@@ -176,11 +178,16 @@ export const listingOfJob = async (job: JobReader, options: ListOptions): Promis
     fields,
     unfinished: unfinished || options.alsoOpen !== undefined,
   };
-  const usesStored = options.onTransaction === undefined && options.ignoresStored !== true;
+  const usesStored = options.ignoresStored !== true;
   // These change without a transaction, which a stored listing would not notice.
   const republished = await readRepublished(job.directory, job.view.epoch);
   const stored = usesStored && republished.size === 0 ? await readStoredListing(job, needed) : null;
-  if (stored !== null) return stored;
+  if (stored !== null) {
+    const { onTransaction: applied } = options;
+    if (applied !== undefined)
+      await replayLedger({ ...(await readJob(job.ports, job.view.epoch)), applied }, job.ports);
+    return stored;
+  }
   // The columns of fields come from all items.
   const skipsDone = options.failedOnly === true && !fields && !needed.unfinished;
   const reading = skipsDone
