@@ -452,6 +452,7 @@ export class MainLoop {
       ...(counts.earlier === undefined ? {} : { earlier: counts.earlier }),
       ...(counts.setAside === undefined ? {} : { setAside: counts.setAside }),
       ...(isOpening ? { isOpening } : {}),
+      ...(membership.own.current.steering?.paused === true ? { isPaused: true } : {}),
       pending: counts.pending,
       leased: counts.leased,
       active,

@@ -73,6 +73,7 @@ export type MasterEvent =
       readonly setAside?: number;
       /** The job's records are still being read, so the figures may be too low. */
       readonly isOpening?: true;
+      readonly isPaused?: true;
       readonly pending: number;
       readonly leased: number;
       /** Commands running on this master. */

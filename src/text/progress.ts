@@ -88,7 +88,8 @@ export const counterLine = (
   // An exploration adds items all the time, so its coverage says more than an estimate.
   const left = counters.campaign === undefined ? estimate : `, ${campaignBrief(counters.campaign)}`;
   const now = running === undefined ? '' : `, ${running} running`;
-  return `${bar(ended, items)} ${ended}/${items} items${failures}${left}${now}${rate}, ${duration(elapsedMs / 1000)}`;
+  const pace = counters.isPaused === true ? `, paused${now}` : `${left}${now}${rate}`;
+  return `${bar(ended, items)} ${ended}/${items} items${failures}${pace}, ${duration(elapsedMs / 1000)}`;
 };
 
 const EDITED_SHOWN = 3;

@@ -203,7 +203,7 @@ export const textReport = (report: Report, context: TextContext): string => {
   return [
     headline(report, context.colour),
     ...errorRows(report, context),
-    ...outsideLines(report).map((line) => `  ${line}`),
+    ...outsideLines(report, report.incomplete).map((line) => `  ${line}`),
     ...refusedRows(report),
     ...campaignRows(report, context),
     ...failedRows(report, context),

@@ -2,15 +2,20 @@
 import type { LedgerCounts } from '../records/items/item.ts';
 import { plural } from '../words/words.ts';
 
-export const outsideLines = ({
-  setAside = 0,
-  earlier = 0,
-}: Pick<LedgerCounts, 'setAside' | 'earlier'>): string[] => [
-  ...(setAside === 0
-    ? []
-    : [`set aside: ${plural(setAside, 'open or failed item')} that the inputs no longer name`]),
-  ...(earlier === 0 ? [] : [`kept: ${plural(earlier, 'result')} of earlier inputs or contents`]),
-];
+/** With `isIncomplete`, the last run has not listed all its inputs, and may still name these items. */
+export const outsideLines = (
+  { setAside = 0, earlier = 0 }: Pick<LedgerCounts, 'setAside' | 'earlier'>,
+  isIncomplete = false,
+): string[] => {
+  const unlisted = isIncomplete ? 'that the last run has not listed so far' : null;
+  const [items, results] = [plural(setAside, 'open or failed item'), plural(earlier, 'result')];
+  return [
+    ...(setAside === 0
+      ? []
+      : [`set aside: ${items} ${unlisted ?? 'that the inputs no longer name'}`]),
+    ...(earlier === 0 ? [] : [`kept: ${results} ${unlisted ?? 'of earlier inputs or contents'}`]),
+  ];
+};
 
 /** The counts without the items of earlier selections. Users are shown these. */
 export const withinSelection = <T extends Pick<LedgerCounts, 'items' | 'done' | 'earlier'>>(

@@ -186,7 +186,7 @@ export const statusText = (status: Status, columns: number): string => {
     headline(status),
     itemsLine(status),
     ...delayedLines(status),
-    ...outsideLines(status.items).map((line) => `         ${line}`),
+    ...outsideLines(status.items, status.incomplete).map((line) => `         ${line}`),
     ...(status.campaign ? campaignLines(status.campaign, status.fuzzers) : []).map(
       (line) => `  ${line}`,
     ),

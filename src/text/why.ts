@@ -58,6 +58,9 @@ const hostList = (hosts: readonly AbsentHost[]): string =>
     ...(hosts.length > HOSTS_NAMED ? [`and ${hosts.length - HOSTS_NAMED} more`] : []),
   ].join(', ');
 
+/** The last note of a run that has finished. Items may have been added since. */
+export const NOTHING_LEFT = 'nothing is left';
+
 const lastMessage = (said: string, code: string): string =>
   said === ''
     ? 'No master recorded a reason.'
@@ -96,7 +99,9 @@ const SENTENCES: {
       left === 0 ? 'Nobody works on it.' : `Nobody works on it; ${plural(left, 'item')} left.`,
       ...(isCutShort ? ['It was still looking for inputs: new ones are not taken.'] : []),
       ...(gone.length === 0 ? [] : [goneText(gone)]),
-      ...(said === '' && gone.length > 0 ? [] : [lastMessage(said, code)]),
+      ...((said === '' && gone.length > 0) || (said === NOTHING_LEFT && left > 0)
+        ? []
+        : [lastMessage(said, code)]),
     ].join(' '),
     remedy: 'Run the same command again: it goes on where it was.',
   }),
@@ -112,12 +117,19 @@ const SENTENCES: {
     text: `${nameOf(cause.master)} is dead: there is no such process. ${silenceOf(cause)}`,
     remedy: '',
   }),
-  'silent-master': (cause, { dir }) => ({
-    text:
-      `${nameOf(cause.master)} gives no sign of life; ` +
-      `whether it is dead, stopped or cut off cannot be seen from here. ${silenceOf(cause)}`,
-    remedy: `Ask ${command('why', dir)} on ${cause.master.host}.`,
-  }),
+  'silent-master': (cause, { dir }) =>
+    cause.master.process === 'unknown'
+      ? {
+          text:
+            `${nameOf(cause.master)} gives no sign of life; ` +
+            `whether it is dead, stopped or cut off cannot be seen from here. ${silenceOf(cause)}`,
+          remedy: `Ask ${command('why', dir)} on ${cause.master.host}.`,
+        }
+      : {
+          text: `${nameOf(cause.master)} gives no sign of life, though its process runs. ${silenceOf(cause)}`,
+          remedy:
+            'See whether this host is overloaded. If this is a copy of a job, the master works in the original.',
+        },
   'sleeping-master': (cause) => ({
     text: `${nameOf(cause.master)} sleeps: its process was stopped by a signal. ${silenceOf(cause)}`,
     remedy: `\`kill -CONT ${cause.master.pid}\` wakes it, \`kill -KILL ${cause.master.pid}\` ends it.`,

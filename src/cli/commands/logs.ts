@@ -299,6 +299,9 @@ const findByResult = async (
   return findResults(listing.rows(), query);
 };
 
+const hasFailed = (known: Searchable & { phase?: string; status?: string }): boolean =>
+  (known.phase ?? known.status) === 'failed';
+
 const queryItem = async (job: Job, query: string): Promise<LogQuery> => {
   const open = job.states === null ? [] : findItems(job.states, query);
   const selection = job.states?.[0]?.selection ?? 0;
@@ -335,7 +338,7 @@ const queryItem = async (job: Job, query: string): Promise<LogQuery> => {
     entries:
       more.length > 0 ? extractLog(job.directory, job.epoch, query) : job.logs.entriesOf(item.item),
     ...(more.length === 0 && { item: item.item }),
-    nothing: `nothing was run on ${quoted} yet`,
+    nothing: `nothing was run on ${quoted}${hasFailed(item.state) ? ', which counts as failed' : ' yet'}`,
     remark: more.length > 0 ? `${found.length} items fit ${quoted}; give more of the id` : '',
   };
 };

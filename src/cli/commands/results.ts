@@ -14,6 +14,8 @@ import type { FlagValues } from '../flags/flags.ts';
 import { placeOfResults } from '../../job/locate.ts';
 import { DATA, printData, printMessage, printWarning, terminalColumns } from '../output.ts';
 import { namedPlace, type Parsed } from '../flags/parse.ts';
+import type { JobReader } from '../../job/open.ts';
+import { lastSelection } from '../../ledger/selection/selections.ts';
 import { fieldNamesOf, hasUnreadFields } from '../../job/results/fields.ts';
 import { columnsOf, mayNameField, terminalTraitsOf, type Column } from './results-columns.ts';
 import { ResultRecords } from '../../job/results/records.ts';
@@ -57,6 +59,12 @@ const noteOutside = async (chosen: Chosen): Promise<void> => {
     );
 };
 
+/** A run begins with no current item, so `--current` omits those that it has not reached. */
+const hasUnlisted = async ({ directory, view }: JobReader): Promise<boolean> => {
+  const { selection, isIncomplete } = await lastSelection(directory, view.epoch);
+  return isIncomplete && selection > 1;
+};
+
 /** `shown` is null unless the waiting items were asked for. */
 const noteQueued = async (queued: QueuedJob, shown: Chosen | null): Promise<void> => {
   const { pending } = await queued.counts();
@@ -96,16 +104,23 @@ const printRows = async <Row extends TableRow>(
   }
 };
 
-const warnOfUnreadFields = (found: Chosen, { fields = false, columns }: Parsed['values']): void => {
+const warnOfUnreadFields = (
+  found: Chosen,
+  records: ResultRecords,
+  { fields = false, columns }: Parsed['values'],
+): void => {
   const first = found.samples.find(hasUnreadFields);
   if (first === undefined) return;
   const isField = (column: string): boolean =>
     mayNameField(column) &&
     !first.parameters.some(({ name }) => column === name || column === `{${name}}`);
   if (!fields && columns?.split(',').some(isField) !== true) return;
+  const isMissing = first.path !== null && records.of(first) === null;
   printWarning(
     `no fields for ${plural(countOf(found, hasUnreadFields), 'item')}, such as ${first.name ?? first.item}: ` +
-      'the last line is not valid JSON, or too long',
+      (isMissing
+        ? 'its result is missing from the output directory'
+        : 'the last line is not valid JSON, or too long'),
   );
 };
 
@@ -125,13 +140,22 @@ export const results = async (parsed: Parsed): Promise<number> => {
   const { job, queued, list } = await openResults(place);
   for (const name of job === null && queued === null ? needRecords : [])
     printWarning(`--${name} has no effect without the records of the job`);
+  const isPartial = job !== null && values.current === true && (await hasUnlisted(job));
+  if (isPartial)
+    printWarning('the last run has not listed all its inputs: --current leaves out the rest');
   const records = new ResultRecords(output);
   if (values.export !== undefined) {
     const listing = await list({ ...place, lastLines: false, alsoOpen: openItemsOfExport });
     const ended = choose(listing, { ...values, all: false });
     await noteOutside(ended);
     const epoch = job?.view.epoch ?? null;
-    const source = { ...place, records, listing, epoch, prunes: values.current === true };
+    const source = {
+      ...place,
+      records,
+      listing,
+      epoch,
+      prunes: values.current === true && !isPartial,
+    };
     return exportResults(values.export, ended.rows, source);
   }
   const readsFields = fields || mayNameField(wanted);
@@ -145,7 +169,7 @@ export const results = async (parsed: Parsed): Promise<number> => {
   const found = choose(listing, values);
   const isTerminal = process.stdout.isTTY;
   const isForPeople = !csv && !jsonl;
-  warnOfUnreadFields(found, values);
+  warnOfUnreadFields(found, records, values);
   const samples =
     isTerminal && isForPeople
       ? samplesOf(withProgress('sorting', found.rows), terminalTraitsOf)

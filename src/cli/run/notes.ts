@@ -9,6 +9,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { eventLine } from '../../text/progress.ts';
 import { printable } from '../../words/words.ts';
+import { NOTHING_LEFT } from '../../text/why.ts';
 import type { Log } from '../../ports/log.ts';
 import type { MasterPorts } from '../../ports/master.ts';
 import type { Note } from '../../records/generated/note.ts';
@@ -91,7 +92,7 @@ export class Notes {
 
   async end({ error }: MasterOutcome): Promise<void> {
     if (this.writer === null) return;
-    this.add('ended', error?.message ?? 'nothing is left', { code: error?.code ?? '' });
+    this.add('ended', error?.message ?? NOTHING_LEFT, { code: error?.code ?? '' });
     await Promise.race([this.writer.close().catch(() => undefined), sleep(CLOSE_MS)]);
   }
 }
