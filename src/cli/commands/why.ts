@@ -84,7 +84,7 @@ const gatherInChild = async (parsed: Parsed): Promise<Answer> => {
   const child = spawnSelf(['why', `--parent=${process.pid}`, ...place], {
     stdio: ['ignore', 'pipe', 'inherit'],
   });
-  let what = '';
+  let what = 'loading the program';
   let answer: Answer | undefined;
   const notice = setTimeout(() => {
     if (process.stderr.isTTY) writeSync(2, `flockstep: still ${printable(what)}\n`);
@@ -105,7 +105,7 @@ const gatherInChild = async (parsed: Parsed): Promise<Answer> => {
   if (timedOut) return { kind: 'hangs', what };
   if (startError !== null)
     return { kind: 'error', code: 'E_LIMIT', message: messageOf(startError) };
-  return { kind: 'error', code: 'E_INVARIANT', message: `${what || 'looking'} ended early` };
+  return { kind: 'error', code: 'E_INVARIANT', message: `${what} ended early` };
 };
 
 const recordOf = (
