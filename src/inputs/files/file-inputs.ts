@@ -189,7 +189,8 @@ export class Inputs {
   ): Promise<OpenedContent> {
     const { id, name, origin } = item;
     const { identifier, outages } = this.reader;
-    const isDirectory = isDirectoryItem(item);
+    // A directory has no size, and comparing that first saves two digests for each file.
+    const isDirectory = (item.bytes ?? 0) === 0 && isDirectoryItem(item);
     let changed: FoundInput | null = null;
     let why = 'does not exist';
     for (const path of new Set([...places, ...elsewhere])) {
