@@ -24,6 +24,9 @@ const isLong = process.env.FLOCKSTEP_TEST_LONG === '1';
 const TEST_TIMEOUT_MS = isLong ? 14_400_000 : 600_000;
 /** The spare lane gets only the processor time that the others leave. */
 const SPARE_SLOWDOWN = 3;
+const SPARE_OPTIONS = [
+  `--import=${new URL('../dist/test/support/untracked-promises.js', import.meta.url).href}`,
+];
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 const compiled = join(root, 'dist', 'test');
@@ -74,6 +77,7 @@ const runLane = async (lane, chosen) => {
   const runner = spawn(
     process.execPath,
     [
+      ...(lane === 'spare' ? SPARE_OPTIONS : []),
       '--test',
       ...(given('test-concurrency') ? [] : [`--test-concurrency=${concurrency}`]),
       ...(given('test-timeout') ? [] : [`--test-timeout=${timeoutMs}`]),

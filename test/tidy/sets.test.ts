@@ -1,6 +1,10 @@
 /** test/times.json: each test file is in one set, and what runs often is quick. */
 import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { test } from 'node:test';
+import { temporaryDirectory } from '../support/fs.ts';
 import {
   laneOf,
   noticeOf,
@@ -75,4 +79,17 @@ test('a quick file that has become slow is told, and one without a time', () => 
   );
   assert.match(noticeOf('unit/new.test.ts', 1, some) ?? '', /no measured time/);
   assert.equal(noticeOf('model/b.test.ts', 50, some), undefined);
+});
+
+test('an uncaught error fails a simulation whose promises are not tracked', (t) => {
+  const folder = join(temporaryDirectory(t), 'model');
+  mkdirSync(folder);
+  const preload = new URL('../support/untracked-promises.js', import.meta.url).href;
+  const statusOf = (statement: string): number | null => {
+    const file = join(folder, 'a.test.js');
+    writeFileSync(file, `require('node:test')('a', () => { ${statement} });`);
+    return spawnSync(process.execPath, ['--import', preload, '--test', file], { env: {} }).status;
+  };
+  const statements = ['', 'Promise.reject(Error())', 'setTimeout(() => { throw Error() })'];
+  assert.deepEqual(statements.map(statusOf), [0, 1, 1]);
 });
