@@ -73,7 +73,10 @@ class Pipeline {
   }
 
   change(kind: (typeof CHANGES)[number]): void {
-    const [name, text] = this.pick([...this.samples]);
+    const samples = [...this.samples];
+    const drawn = this.pick(samples);
+    // In the short form, one change must not hide another that comes before the same run.
+    const [name, text] = isLong ? drawn : (samples[CHANGES.indexOf(kind)] ?? drawn);
     const step = this.pick(NAMES);
     if (kind === 'edit') this.set(name, /x/i.test(text) ? 'y' : 'x');
     else if (kind === 'recase') this.set(name, text.toUpperCase());

@@ -30,7 +30,7 @@ const assertRefused = (
   return assert.rejects(opening, { exitCode, message });
 };
 
-/** Runs the job `a` again. Its master stalls right after its view, while a step polls the job once. */
+/** Runs the job `a` again. Its master stalls right after its view, while a step polls the job. */
 const pollStalledRun = async (
   shell: Shell,
   line: readonly [string, string],
@@ -41,7 +41,15 @@ const pollStalledRun = async (
   const { child, ended } = shell.start(...line);
   while (!existsSync(directory.hostPath(layout.view(2))) && child.exitCode === null) await sleep(1);
   child.kill('SIGSTOP');
-  await results.poll().finally(() => child.kill('SIGCONT'));
+  try {
+    // A master counts as running for the first seconds of its silence.
+    for (let polls = 0; polls < 15 && results.activity?.kind !== 'ended'; polls += 1) {
+      await sleep(1_000);
+      await results.poll();
+    }
+  } finally {
+    child.kill('SIGCONT');
+  }
   assert.equal((await ended).status, 0);
   return results;
 };
