@@ -16,7 +16,7 @@ import { FlockstepError, messageOf } from '../records/errors.ts';
 import { Child } from '../fs/process/child.ts';
 import { LineSplitter } from '../words/lines.ts';
 import type { LockOption } from '../records/lock-kinds.ts';
-import { onProgramExit } from './program-exit.ts';
+import { onProgramExit, relayStopSignals } from './program-exit.ts';
 
 /** As the options of `flockstep agent`; times in milliseconds. */
 export interface JoinOptions extends MemberOptions {
@@ -119,6 +119,7 @@ class ProcessChannel implements AgentChannel {
       stdio: 'pipe',
       stderrCharactersMax: STDERR_CHARACTERS_MAX,
     });
+    relayStopSignals(this.child);
   }
 
   send(line: string): void {

@@ -1,4 +1,5 @@
 /** Tells the members of a program why it exits. It only observes, and changes neither output nor status. */
+import { Child } from '../fs/process/child.ts';
 
 type Listener = (failure: string | Error | null) => void;
 
@@ -30,4 +31,23 @@ export const onProgramExit = (listener: Listener): (() => void) => {
     if (listeners.size === 0)
       process.off('uncaughtExceptionMonitor', onUncaught).off('exit', onExit);
   };
+};
+
+/** A trap interrupts `read`, and the end of its input ends the loop. */
+const RELAY = `trap 'kill -s URG "$0"; again=1' HUP INT TERM
+again=1; while [ "$again" ]; do again=; read -r line; done`;
+
+/**
+ * An unhandled signal ends Node without an event, and a handler would keep Ctrl-C from ending a
+ * blocked program. So a shell in the program's process group reports the group's signals to the agent.
+ * It sends URG, which a process ignores unless it has a handler.
+ */
+export const relayStopSignals = (agent: Child): void => {
+  const { pid } = agent.process;
+  if (pid === undefined) return;
+  const relay = new Child('/bin/sh', ['-c', RELAY, String(pid)], {
+    env: {},
+    stdio: ['pipe', 'ignore', 'ignore'],
+  });
+  void agent.exited.then(() => relay.process.stdin?.end());
 };

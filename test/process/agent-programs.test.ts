@@ -37,7 +37,7 @@ const programsIn = (context: TestContext) => {
     },
     node: (text: string, status: number): void => {
       writeFileSync(join(root, 'program.mjs'), JAVASCRIPT + text);
-      run(`'${process.execPath}' program.mjs`, status);
+      run(`setsid '${process.execPath}' program.mjs; exit $?`, status);
     },
     ended: async (wait = false): Promise<Record<string, EndedResult>> => {
       const results: Record<string, EndedResult> = {};
@@ -167,10 +167,15 @@ os.wait()
   },
 );
 
-test('an uncaught exception in JavaScript is stored with its causes', async (context) => {
+test('in JavaScript, Ctrl-C costs no attempt, and an uncaught exception is stored with its causes', async (context) => {
   const { node, ended } = programsIn(context);
-  const program = `
+  const interrupted = `
     await member.publish({ name: 'a', content: '1' });
+    await member.claim();
+    process.kill(0, 'SIGINT');`;
+  node(interrupted, 130);
+  assert.deepEqual(await ended(true), {});
+  const program = `
     for await (const item of member) throw new Error('outer', { cause: new RangeError('inner') });`;
   node(program, 1);
   const { a } = await ended(true);

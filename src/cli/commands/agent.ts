@@ -44,6 +44,8 @@ const LOG_CLOSE_MS = 5_000;
 const PARENT_POLL_MS = 500;
 /** A dying process closes its pipes one by one, and its children get another parent after that. */
 const DYING_MS = 500;
+/** A program that lives this long after a stop signal has handled it. */
+const SIGNALLED_MS = 5_000;
 
 const INFORMATIONAL: ReadonlySet<AgentMessage['type']> = new Set(['progress', 'notice', 'waiting']);
 
@@ -75,10 +77,13 @@ class Output {
 /** Notices the death of the program. A child that it has forked may keep the pipes open. */
 class Program {
   private parent: number | null = null;
+  private signalledAtMs = Number.NEGATIVE_INFINITY;
 
   /** Call this at the first line: a program such as setsid, which only starts the agent, is gone by then. */
   watch(onDeath: () => void): void {
     this.parent = process.ppid;
+    // The program has got a stop signal (api/program-exit.ts), which is no fault of its items.
+    process.on('SIGURG', () => (this.signalledAtMs = performance.now()));
     setInterval(() => {
       if (process.ppid !== this.parent) onDeath();
     }, PARENT_POLL_MS).unref();
@@ -87,6 +92,7 @@ class Program {
   /** A program that only closes the agent's input still reads. The parent may be a wrapper that lives on. */
   async hasDied(): Promise<boolean> {
     await sleep(DYING_MS);
+    if (performance.now() - this.signalledAtMs < SIGNALLED_MS) return false;
     if (process.ppid !== this.parent) return true;
     const probe: AgentMessage = { type: 'stopping', why: 'the client is gone' };
     await Promise.race([printJson(probe).catch(() => undefined), sleep(DYING_MS)]);
