@@ -1,5 +1,5 @@
 /**
- * Plans the removal of the small files that masters leave in the coordination directory [P-141].
+ * Plans the removal of the files that masters and their workers leave outside stages [P-141].
  * Their fence is a later view: it drops a master for good, and ends the use of earlier locks.
  *
  * Mail and nonce files go only with their epoch, because a run that begins may use them at once.
@@ -85,9 +85,21 @@ const planTemporary = (plan: Plan): void => {
     if (!name.startsWith('.')) plan.remove(`${layout.temporary}/${name}`);
 };
 
+/**
+ * The removal is the fence: a stalled writer can no longer give the file the name that a record would
+ * hold, and writes another. Whole pickles stay, like `files/`: any later call may name one by its digest.
+ */
+const planPartialPickles = (plan: Plan, { partialPickles }: Survey): void => {
+  const { output, removeTree } = plan.ports;
+  for (const path of partialPickles.flatMap((each) => output?.hostPath(each) ?? []))
+    plan.add(() => removeTree(path, plan.budget), { kind: 'sweep', path });
+};
+
 /** `retirement` is the view that an earlier step of the plan creates, if any. */
 export const planLeftovers = (plan: Plan, found: Survey, retirement: Latest | null): void => {
   planMasters(plan, found, retirement ?? found.views.at(-1) ?? { view: 0, members: [] });
   if (retirement === null && found.job !== null) planLocks(plan, found.job.view);
-  if (found.live.length === 0) planTemporary(plan);
+  if (found.live.length > 0) return;
+  planTemporary(plan);
+  planPartialPickles(plan, found);
 };

@@ -10,6 +10,7 @@ import { latestView, memberTtlOf } from '../members/stored-view.ts';
 import type { SharedDirectory } from '../ports/directory.ts';
 import { readRecord, readRecordOnce } from '../ports/record-reader.ts';
 import { isToken } from '../records/ids.ts';
+import { isPartialPickle, PYTHON_FOLDER } from '../records/items/python-call.ts';
 import { layout } from '../records/layout.ts';
 import { MEMBERSHIP_DEFAULTS } from '../members/options.ts';
 import { STAGE_DIRECTORY } from '../records/output-layout.ts';
@@ -24,6 +25,8 @@ export interface Survey {
   readonly live: readonly string[];
   /** The paths two levels below the directory of stages, relative to the output directory. */
   readonly staged: readonly string[];
+  /** The pickles that a Python script or worker had not finished writing, likewise. */
+  readonly partialPickles: readonly string[];
   readonly epochs: readonly string[];
   /** The readable views in order, including the latest. */
   readonly views: readonly View[];
@@ -66,6 +69,9 @@ export const survey = async (
   const { directory, clock } = ports;
   const names = new Set(incarnationsIn(directory, layout.registers));
   const registers = [...names].map((name) => new PeerRegister(directory, clock, name));
+  const partialPickles = (ports.output?.listFresh(PYTHON_FOLDER) ?? [])
+    .filter(isPartialPickle)
+    .map((name) => `${PYTHON_FOLDER}/${name}`);
   await watchForLife(registers, clock, memberTtlMs ?? (await ttlOfJob(ports)));
   const staged = listStaged(ports);
   const epochs = (directory.listFresh(layout.epochs) ?? []).filter(isToken);
@@ -80,5 +86,5 @@ export const survey = async (
     ...registers.filter(isAlive).map(({ incarnation }) => incarnation),
     ...incarnationsIn(directory, layout.registers).filter((name) => !names.has(name)),
   ];
-  return { registers, live, staged, epochs, views, job, ledger, requests };
+  return { registers, live, staged, partialPickles, epochs, views, job, ledger, requests };
 };

@@ -6,8 +6,9 @@
  * Guarantee: a fault hides only what follows it in the same log.
  *
  * Not guaranteed: anything about a running job, whose records change while they are read. Published
- * files are checked for existence and size, not for content.
+ * files are checked for existence and size, not for content; the pickles of Python calls are read.
  */
+import { dirname } from 'node:path';
 import { FlockstepError, isFlockstepError } from '../records/errors.ts';
 import type { SharedDirectory } from '../ports/directory.ts';
 import { auditShard, auditViews, mustBePublished, resultFault } from './rules/audit.ts';
@@ -42,6 +43,7 @@ import { auditCoverage } from '../explore/audit.ts';
 import { COVERAGE_BYTES_MAX } from '../records/exploration/entry.ts';
 import { COVERAGE } from '../records/generated/coverage.ts';
 import { REQUEST_NAME } from '../steering/log.ts';
+import { PickleAudit } from './results/pickles.ts';
 import { latestInTables } from './results/tables.ts';
 
 export type Readable = Pick<SharedDirectory, 'readFresh' | 'listFresh' | 'hostPath'>;
@@ -324,7 +326,9 @@ const resultsOf = (
       contents.set(folder, (names = new Set(output.listFresh(folder) ?? [])));
     return names.has(sha256);
   };
-  const stored = { exists, sizeOf: (sha256: string) => output.sizeOf?.(outputLayout.file(sha256)) };
+  const sizeOf: Expected['sizeOf'] = (sha256) => output.sizeOf?.(outputLayout.file(sha256));
+  const pickles = new PickleAudit(dirname(output.hostPath(outputLayout.results)));
+  const stored = { exists, sizeOf, pickles };
   for (const [item, { result, bytes, path }] of latestInTables(output, epoch)) {
     // This row is from an earlier attempt; the item has since ended without a result.
     if (result.token < (items.get(item)?.grants ?? 0)) continue;
@@ -352,16 +356,18 @@ const resultsOf = (
       if (texts !== null) visible.add(item);
       for (const text of texts ?? []) findings.push({ path, text });
     }
-  for (const [item, state] of items)
+  for (const [item, state] of items) {
+    pickles.noteItem(item, state);
     if (mustBePublished(state) && !visible.has(item))
       findings.push({ path: outputLayout.result(item), text: 'is missing, the ledger says done' });
+  }
   for (const sha256 of kept)
     if (!exists(sha256))
       findings.push({
         path: outputLayout.file(sha256),
         text: 'is missing, the coverage log has it',
       });
-  return { count: visible.size, findings };
+  return { count: visible.size, findings: [...findings, ...pickles.findings()] };
 };
 
 interface Expected {
@@ -370,6 +376,7 @@ interface Expected {
   readonly state: ItemState | undefined;
   readonly exists: (sha256: string) => boolean;
   readonly sizeOf: (sha256: string) => number | undefined;
+  readonly pickles: PickleAudit;
 }
 
 /** Null for the result of a retired job, which stays beside those of the next one. */
@@ -388,6 +395,7 @@ const resultTexts = (
 };
 
 const faultsOf = (result: Result, bytes: Uint8Array | null, known: Expected): string[] => {
+  known.pickles.noteResult(result);
   const sha256 = bytes === null ? '' : contentDigest(bytes);
   const fault = resultFault(result, { item: known.item, state: known.state, sha256 });
   const streams = (['stdout', 'stderr'] as const).flatMap((name) => {

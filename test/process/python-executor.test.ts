@@ -3,9 +3,10 @@ import { spawn } from 'node:child_process';
 import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
-import { readFileSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { test, type TestContext } from 'node:test';
+import { after, test, type TestContext } from 'node:test';
 import { environment, FLOCKSTEP } from '../../bench/product.ts';
 import { helperEnvironment } from '../../src/records/helper-environment.ts';
 import { shellWords } from '../../src/words/words.ts';
@@ -21,9 +22,14 @@ const SUITES = [
   'conformance.Flockstep',
   'identity.Identity',
   'calls.Calls',
+  'stored.Stored',
   'interrupted.Interrupted',
 ];
 const PATIENCE_MS = 400_000;
+
+/** The tests start Python a hundred times, and share its compiled modules. */
+const BYTECODE = mkdtempSync(join(tmpdir(), 'flockstep-tmp-'));
+after(() => rmSync(BYTECODE, { recursive: true, force: true }));
 
 const runTest = async (context: TestContext, name: string): Promise<void> => {
   const [cwd, bin] = [temporaryDirectory(context), temporaryDirectory(context)];
@@ -35,6 +41,8 @@ const runTest = async (context: TestContext, name: string): Promise<void> => {
     LONG: String(isLong),
     FLOCKSTEP: join(bin, 'flockstep'),
     PATH: `${bin}:${process.env['PATH']}`,
+    PYTHONDONTWRITEBYTECODE: '',
+    PYTHONPYCACHEPREFIX: BYTECODE,
     PYTHONPATH: `${PACKAGE_PATH}:${FOLDER}`,
   };
   const child = spawn(PYTHON, ['-Xfaulthandler', '-m', 'unittest', name], {

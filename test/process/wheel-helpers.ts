@@ -7,8 +7,8 @@ import { repository } from './targets/support.ts';
 export const PYTHON = '/usr/bin/python3';
 
 export const whyNoWheel = (): string | false =>
-  spawnSync(PYTHON, ['-c', 'import cloudpickle, ensurepip']).status !== 0 &&
-  'needs the Debian packages python3-venv and python3-cloudpickle';
+  spawnSync(PYTHON, ['-c', 'import cloudpickle, pip']).status !== 0 &&
+  'needs the Debian packages python3-pip and python3-cloudpickle';
 
 /** Returns the path of the wheel. */
 export const buildWheel = (directory: string): string => {
@@ -19,9 +19,9 @@ export const buildWheel = (directory: string): string => {
 
 /** The new environment gets a copy of the distribution's cloudpickle, and no other package. */
 const INSTALL = `
-  ${PYTHON} -m venv "$2"
+  ${PYTHON} -m venv --without-pip "$2"
   cp -r "$(${PYTHON} -c 'import cloudpickle; print(*cloudpickle.__path__)')"* "$2"/lib/*/site-packages
-  "$2/bin/pip" install --quiet --no-index --no-cache-dir --disable-pip-version-check "$1"`;
+  ${PYTHON} -m pip --python "$2/bin/python" install --quiet --no-index --no-cache-dir --disable-pip-version-check "$1"`;
 
 /** The command that makes the virtual environment `venv`, and installs the wheel there. */
 export const installCommand = (wheel: string, venv: string): [string, ...string[]] => [

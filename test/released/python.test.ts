@@ -1,10 +1,14 @@
-/** The Python client of release 818a2a4, copied beside this file, with today's agent. */
+/** The Python client of release 818a2a4, copied beside this file, with today's agent, and the keys of calls. */
 import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { main } from '../process/agent-helpers.ts';
 import { makeGround } from '../process/cli-helpers.ts';
 import { missingPrograms, start } from '../process/targets/support.ts';
+import { temporaryDirectory } from '../support/fs.ts';
+import { missingCloudpickle, PACKAGE_PATH, PYTHON } from '../support/python.ts';
 import { folder, resultsIn } from './support.ts';
 
 interface Said {
@@ -59,3 +63,27 @@ test('two members in Python', { skip }, async (context) => {
     names.map((name) => [name, 'copy']),
   );
 });
+
+test(
+  'the calls of an executor keep their keys and names',
+  { skip: missingCloudpickle },
+  (context) => {
+    // As a file, the script would import the old client beside it.
+    const said = execFileSync(PYTHON, ['-B', '-'], {
+      input: readFileSync(join(folder, 'calls.py')),
+      cwd: temporaryDirectory(context),
+      env: { ...process.env, FLOCKSTEP: main, PYTHONPATH: PACKAGE_PATH },
+      encoding: 'utf8',
+    });
+    const [version = '', ...lines] = said.trimEnd().split('\n');
+    const stored = JSON.parse(readFileSync(join(folder, 'calls.json'), 'utf8')) as Record<
+      string,
+      string[]
+    >;
+    if (version in stored) return assert.deepEqual(lines, stored[version]);
+    // The versions of calls, and the identity of the last one, depend on Python's byte code.
+    const identities = (all: string[] = []): string[] =>
+      all.slice(0, -1).map((line) => line.slice(12, 44));
+    assert.deepEqual(identities(lines), identities(stored['3.11']));
+  },
+);

@@ -6,7 +6,7 @@
  * non-empty directory without a manifest is refused.
  */
 import { realpathSync, statSync } from 'node:fs';
-import { dirname, join, resolve, sep } from 'node:path';
+import { basename, dirname, join, resolve, sep } from 'node:path';
 import { FlockstepError } from '../../records/errors.ts';
 import { digestOf, ExportGuard } from '../../job/results/export-guard.ts';
 import {
@@ -20,6 +20,8 @@ import {
 } from '../../job/results/export-manifest.ts';
 import { ExportTree } from '../../job/results/export-tree.ts';
 import { itemLayout, type ItemLayout } from '../../job/results/item-layout.ts';
+import { pickleFault, RESULT_PICKLE, withResultPickle } from '../../job/results/pickles.ts';
+import { callOf } from '../../records/items/python-call.ts';
 import { plural, printable } from '../../words/words.ts';
 import type { Result } from '../../records/result.ts';
 import { findJob } from '../../job/open.ts';
@@ -38,6 +40,7 @@ const CONCURRENCY = 16;
 const TOO_LONG = 'a file of its {out} would get too long a path; try a shorter directory';
 const DAMAGED =
   'a stored file is cut short, perhaps through a link in an export; run the item again';
+const LOST_PICKLE = 'the file of its result is missing or damaged; `flockstep verify` names it';
 
 const attemptOf = ({ startedAt, attempts, status }: ItemResult): string =>
   `${status} ${startedAt} ${attempts}`;
@@ -75,6 +78,12 @@ const hasShortSource = ({ files }: ItemLayout): boolean =>
   [...files.values()].some(
     (file) =>
       'path' in file && (statSync(file.path, { throwIfNoEntry: false }) ?? file).size < file.size,
+  );
+
+const hasDamagedPickle = ({ files }: ItemLayout): boolean =>
+  [...files].some(
+    ([path, file]) =>
+      basename(path) === RESULT_PICKLE && 'path' in file && pickleFault(file.path) !== '',
   );
 
 export interface ExportSource {
@@ -226,18 +235,22 @@ class Export {
     const of = attemptOf(result);
     const occupants = this.occupants.get(`${folder}/stdout`) ?? [];
     const isCurrent = before?.of === of && occupants.length === 1 && before === occupants[0];
-    if (isCurrent && this.isWhole(before)) return;
+    const isCall = callOf(result) !== null;
+    // An older release has exported no pickles.
+    const mayLackPickle = isCall && before?.paths.includes(`${folder}/${RESULT_PICKLE}`) !== true;
+    if (isCurrent && !mayLackPickle && this.isWhole(before)) return;
     const record = source.records.of(result);
     // The record is being replaced, or has been removed.
     if (record === null && result.path !== null) return void (counts.missing += 1);
     const pathsOf = (left: readonly string[]): string[] => names.filesOf(item, left);
-    const layout = itemLayout(record, { output: source.output, folder, pathsOf });
+    const place = { output: source.output, folder, pathsOf };
+    const layout = withResultPickle(itemLayout(record, place), record, place);
+    const refuse = (why: string): void =>
+      void this.refused.push(`${printable(result.name ?? item)} is not exported: ${why}`);
+    if (layout === null || (isCall && hasDamagedPickle(layout))) return refuse(LOST_PICKLE);
     const [paths, directories] = [[...layout.files.keys()], [...layout.directories.keys()]];
     const fits = [...paths, ...directories].every((path) => tree.fits(path));
-    if (!fits || hasShortSource(layout)) {
-      const why = fits ? DAMAGED : TOO_LONG;
-      return void this.refused.push(`${printable(result.name ?? item)} is not exported: ${why}`);
-    }
+    if (!fits || hasShortSource(layout)) return refuse(fits ? DAMAGED : TOO_LONG);
     const job = source.epoch ?? record?.epoch;
     const sizes = [...layout.files.values()].map(({ size }) => size);
     const errors = `${folder}/stderr`;

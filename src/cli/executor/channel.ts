@@ -10,10 +10,12 @@ import type { Doubt, Outcome } from './outcomes.ts';
 export interface Call {
   readonly id: number;
   readonly name: string;
-  /** The digest of the function's name and the arguments. */
+  /** The digest of the function's name, the arguments, and how many equal calls came before. */
   readonly identity: string;
   /** The digest of the code and the globals that the call uses. */
   readonly version: string;
+  /** A digest of which containers in the arguments are one object, or ''. */
+  readonly shared: string;
   /** The two words that the worker gets. */
   readonly function: string;
   readonly arguments: string;

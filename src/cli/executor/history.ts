@@ -1,31 +1,13 @@
 /**
  * Decides whether a call has a stored outcome, and otherwise which item runs it.
  *
- * Each version of a call is an item of its own, whose key has four parts: 12 digits that depend on
- * the rest, 32 of the call's identity, 16 of its version, and 4 that count its earlier results. So
- * the ledger's keys alone give the history of a call.
+ * The ledger's keys alone give the history of a call (records/items/python-call.ts).
  */
-import { hash } from 'node:crypto';
 import type { EndedItem, ItemChange } from '../../ledger/shard/follower.ts';
+import { callKeyOf, generationIn, identityIn, versionIn } from '../../records/items/python-call.ts';
 import type { FlagValues } from '../flags/flags.ts';
 import type { Call } from './channel.ts';
 import { changeSince, HOST_FAILED, isLost, type Doubt, type Outcome } from './outcomes.ts';
-
-const keyOf = (identity: string, version: string, generation: number): string => {
-  const parts = identity + version + generation.toString(16).padStart(4, '0');
-  return hash('sha256', parts).slice(0, 12) + parts;
-};
-
-export const identityIn = (key: string): string => key.slice(12, 44);
-const versionIn = (key: string): string => key.slice(44, 60);
-const generationIn = (key: string): number => parseInt(key.slice(60), 16);
-
-/** Returns how often `key` has been counted, including this time. */
-export const count = (counts: Map<string, number>, key: string): number => {
-  const times = (counts.get(key) ?? 0) + 1;
-  counts.set(key, times);
-  return times;
-};
 
 export interface Choice {
   readonly item: string;
@@ -43,8 +25,6 @@ export class CallHistory {
   private readonly read: (ended: EndedItem) => Outcome | null;
   /** By identity. */
   private readonly ended = new Map<string, EndedItem[]>();
-  /** The n-th of several equal calls has the same identity in each run. */
-  private readonly occurrences = new Map<string, number>();
 
   constructor(values: FlagValues, read: (ended: EndedItem) => Outcome | null) {
     this.rerun = values.rerun;
@@ -63,38 +43,37 @@ export class CallHistory {
 
   /** `isInJob` says whether an earlier program has added an item. */
   choose(call: Call, isInJob: (item: string) => boolean): Choice {
-    const occurrence = count(this.occurrences, call.identity);
-    const identity = hash('sha256', `${call.identity} ${occurrence}`).slice(0, 32);
+    const { identity } = call;
     const version = call.version.slice(0, 16);
     const newestFirst = (this.ended.get(identity) ?? []).toSorted(
       (a, b) => generationIn(b.item) - generationIn(a.item),
     );
     this.ended.delete(identity);
     const own = newestFirst.find(({ item }) => versionIn(item) === version);
-    if (own?.status === 'failed') return this.afterFailure(own);
+    if (own?.status === 'failed') return this.afterFailure(own, call);
     const latest = newestFirst.find(({ status }) => status === 'done');
-    if (latest === undefined) return { item: keyOf(identity, version, 0) };
-    const next = keyOf(identity, version, generationIn(latest.item) + 1);
+    if (latest === undefined) return { item: callKeyOf(identity, version, 0) };
+    const next = callKeyOf(identity, version, generationIn(latest.item) + 1);
     const isAgain =
       this.rerun === 'all' ||
       (this.retriesFailed && isLost(this.output, this.read(own ?? latest) ?? { line: '' })) ||
-      (this.rerun === 'changed' && (own === undefined || this.hasChanged(own)));
+      (this.rerun === 'changed' && (own === undefined || this.hasChanged(own, call)));
     // An unfinished rerun goes on, or the program would get a mix of old and new results.
     if (isAgain || isInJob(next)) return { item: next };
     if (own === undefined) return { item: latest.item, kept: latest, doubt: 'code' };
     return { item: own.item, kept: own };
   }
 
-  private afterFailure(failed: EndedItem): Choice {
+  private afterFailure(failed: EndedItem, call: Call): Choice {
     const { item, token, state, ending } = failed;
     const hasNotRun = state.cancelled === true || ending?.result.exitStatus === HOST_FAILED;
-    return hasNotRun || this.retriesFailed || this.hasChanged(failed)
+    return hasNotRun || this.retriesFailed || this.hasChanged(failed, call)
       ? { item, failedToken: token }
       : { item, kept: failed, doubt: 'failure' };
   }
 
-  private hasChanged(ended: EndedItem): boolean {
+  private hasChanged(ended: EndedItem, { shared }: Call): boolean {
     const outcome = this.read(ended);
-    return outcome === null || changeSince(outcome) !== undefined;
+    return outcome === null || changeSince(this.output, outcome, shared) !== undefined;
   }
 }

@@ -4,11 +4,10 @@ import { isResident } from '../../command/resident.ts';
 import { freshStatus } from '../../fs/status.ts';
 import type { MasterEvent } from '../../members/events.ts';
 import type { MasterPorts } from '../../ports/master.ts';
+import { PYTHON_FOLDER } from '../../records/items/python-call.ts';
 import type { FlagValues } from '../flags/flags.ts';
 import type { MasterRunner } from '../submit/idle.ts';
 
-/** The executor's folder in the output directory. */
-export const PYTHON_FOLDER = 'python';
 const LOOK_MS = 1_000;
 
 /** Exists while a program may give the nodes more calls, or if that program was killed. */

@@ -5,17 +5,13 @@ import { join } from 'node:path';
 import { RESIDENT_EXITED, RESIDENT_MARK } from '../../command/resident.ts';
 import { exactEnvironment, workingDirectory } from '../../fs/process/raw-bytes.ts';
 import { refuseUsage, storeError } from '../../records/errors.ts';
+import { ARGUMENTS, FUNCTION, PYTHON_FOLDER } from '../../records/items/python-call.ts';
 import { shellWords } from '../../words/words.ts';
 import { JOB_FLAGS, type FlagValues } from '../flags/flags.ts';
 import { parse, type Parsed } from '../flags/parse.ts';
 import { COMMANDS } from '../flags/table.ts';
 import { SELF } from '../spawn-self.ts';
-import { PYTHON_FOLDER } from './hold.ts';
 import { HOST_FAILED } from './outcomes.ts';
-
-/** The names of an item's two values. With a hyphen, they do not become environment variables. */
-export const FUNCTION = 'python-function';
-export const ARGUMENTS = 'python-arguments';
 
 /** An exception is not tried again, as in other executors. */
 const DEFAULTS = [

@@ -3,21 +3,29 @@ import { ResultRecords } from '../../job/results/records.ts';
 import { shardOf, type ShardState } from '../../ledger/rules/ledger.ts';
 import type { NewItem } from '../../ledger/rules/requests.ts';
 import type { EndedItem, ItemChange } from '../../ledger/shard/follower.ts';
+import { ARGUMENTS, FUNCTION, identityIn } from '../../records/items/python-call.ts';
 import { PLACE } from '../../records/items/values.ts';
 import type { Call, Channel } from './channel.ts';
-import { CallHistory, count, identityIn, type Choice } from './history.ts';
-import { ARGUMENTS, FUNCTION, type JobLine } from './job-line.ts';
+import { CallHistory, type Choice } from './history.ts';
+import type { JobLine } from './job-line.ts';
 import { changeSince, outcomeOf } from './outcomes.ts';
 import type { CallRequests } from './requests.ts';
 
 /** A record that stays unseen for longer than a client caches a directory was removed. */
 const UNSEEN_MS_MAX = 65_000;
 
-interface OpenCall extends Choice, Pick<Call, 'id' | 'name'> {
+interface OpenCall extends Choice, Pick<Call, 'id' | 'name' | 'shared'> {
   /** The position of the request that has added it. */
   position?: number;
   isRunning?: true;
 }
+
+/** Returns how often `key` has been counted, including this time. */
+const count = (counts: Map<string, number>, key: string): number => {
+  const times = (counts.get(key) ?? 0) + 1;
+  counts.set(key, times);
+  return times;
+};
 
 const itemOf = (call: Call, { item, name }: OpenCall): NewItem => ({
   item,
@@ -33,6 +41,7 @@ const itemOf = (call: Call, { item, name }: OpenCall): NewItem => ({
 });
 
 export class OpenCalls {
+  private readonly output: string;
   private readonly channel: Channel;
   private readonly requests: CallRequests;
   private readonly records: ResultRecords;
@@ -46,6 +55,7 @@ export class OpenCalls {
   private readonly unseen: (() => void)[] = [];
 
   constructor({ output, values }: JobLine, channel: Channel, requests: CallRequests) {
+    this.output = output;
     this.channel = channel;
     this.requests = requests;
     this.records = new ResultRecords(output);
@@ -70,7 +80,12 @@ export class OpenCalls {
       states[shardOf(item, states.length)]?.items.get(item) !== undefined;
     const times = count(this.names, call.name);
     const name = times === 1 ? call.name : `${call.name} (${times})`;
-    const open: OpenCall = { ...this.history.choose(call, isInJob), id: call.id, name };
+    const open: OpenCall = {
+      ...this.history.choose(call, isInJob),
+      id: call.id,
+      name,
+      shared: call.shared,
+    };
     if (open.kept !== undefined) {
       this.requests.select(itemOf(call, open));
       return this.deliver(open, open.kept);
@@ -139,7 +154,7 @@ export class OpenCalls {
     if (seen === null && performance.now() - sinceMs < UNSEEN_MS_MAX)
       return void this.unseen.push(() => this.deliver(open, ended, sinceMs));
     const outcome = seen ?? { line: '' };
-    const { id, name, doubt = changeSince(outcome) } = open;
+    const { id, name, doubt = changeSince(this.output, outcome, open.shared) } = open;
     this.channel.send({ type: 'ended', id, name, ...outcome, ...(doubt && { doubt }) });
   }
 }

@@ -1,27 +1,34 @@
 /** Reads how a call has ended. src/python/flockstep/_outcome.py describes its last line. */
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { lastLinesOf } from '../../fs/tail.ts';
 import { namedFileNow } from '../../inputs/named-files.ts';
 import type { ResultRecords } from '../../job/results/records.ts';
 import type { EndedItem } from '../../ledger/shard/follower.ts';
+import {
+  callOf,
+  OUTCOME_BYTES_MAX,
+  outcomeFieldsIn,
+  pickleNameIn,
+  PYTHON_FOLDER,
+} from '../../records/items/python-call.ts';
 import { inlineBytesOf, type Result } from '../../records/result.ts';
 import { plural } from '../../words/words.ts';
-import { PYTHON_FOLDER } from './hold.ts';
 
 const RAISED = 1;
 /** The worker could not load the call or store its result, so the call is not to blame. */
 export const HOST_FAILED = 69;
 
-const TAIL_BYTES = 256 * 1024;
 const STDERR_LINES = 20;
 const ID_DIGITS = 12;
 
 /** Why a stored outcome may differ from that of a new run. */
-export type Doubt = 'code' | 'file' | 'failure';
+export type Doubt = 'code' | 'file' | 'sharing' | 'failure';
 
 export interface Outcome {
   /** '' if the worker has not answered. */
   readonly line: string;
+  /** The call has run with arguments in JSON, in which no two containers are one object. */
+  readonly hadPlainArguments?: boolean;
   readonly failure?: {
     readonly item: string;
     readonly reason: string;
@@ -40,7 +47,7 @@ const lastLines = (
   const { file } = record[stream];
   if (!file) return inlineBytesOf(record[stream]).toString().trimEnd().split('\n');
   const path = records.contentPath(record, file.sha256);
-  return path === null ? [] : lastLinesOf(path, TAIL_BYTES).filter((line) => line !== '');
+  return path === null ? [] : lastLinesOf(path, OUTCOME_BYTES_MAX).filter((line) => line !== '');
 };
 
 /** Null while this host does not see the record. */
@@ -53,7 +60,8 @@ export const outcomeOf = (records: ResultRecords, ended: EndedItem): Outcome | n
     record === null ? [''] : lastLines(records, record, hasAnswer ? 'stdout' : 'stderr');
   if (lines.length === 0) return null;
   const line = hasAnswer ? (lines.at(-1) ?? '') : '';
-  if (status === 'done') return { line };
+  const hadPlainArguments = callOf(record ?? {})?.arguments.startsWith('[') === true;
+  if (status === 'done') return { line, hadPlainArguments };
   const failure = {
     item: item.slice(0, ID_DIGITS),
     reason: `${ending?.reason ?? state.reason} (${plural(state.attempts, 'attempt')})`,
@@ -61,40 +69,33 @@ export const outcomeOf = (records: ResultRecords, ended: EndedItem): Outcome | n
     isCancelled: state.cancelled === true,
     stderr: hasAnswer ? '' : lines.slice(-STDERR_LINES).join('\n'),
   };
-  return { line, failure };
-};
-
-interface Fields {
-  readonly pickle?: string;
-  /** A module was edited between the call's submission and its run. */
-  readonly edited?: boolean;
-  /** The path of each file that an argument names, with its size and time. */
-  readonly files?: readonly (readonly [string, string])[];
-}
-
-/** Null if the line was cut. */
-const fieldsIn = (line: string): Fields | null => {
-  try {
-    return JSON.parse(line) as Fields | null;
-  } catch {
-    return null;
-  }
+  return { line, hadPlainArguments, failure };
 };
 
 /** Whether the value is gone: its line was cut, or its file was removed. */
 export const isLost = (output: string, { line }: Outcome): boolean => {
-  const fields = fieldsIn(line);
-  if (fields?.pickle?.startsWith('@') !== true) return fields === null;
-  return namedFileNow(join(output, PYTHON_FOLDER, fields.pickle.slice(1))) === null;
+  const fields = outcomeFieldsIn(line);
+  const name = pickleNameIn(fields?.pickle);
+  if (name === undefined) return fields === null;
+  return namedFileNow(join(output, PYTHON_FOLDER, name)) === null;
 };
 
-/** What the call has used in another version than the present one. */
-export const changeSince = ({ line }: Outcome): 'code' | 'file' | undefined => {
-  const { edited = false, files = [] } = fieldsIn(line) ?? {};
+/** What the call has used in another version than the present one. `sharedNow` is `Call.shared`. */
+export const changeSince = (
+  output: string,
+  outcome: Outcome,
+  sharedNow: string,
+): Doubt | undefined => {
+  const { edited = false, files = [], shared } = outcomeFieldsIn(outcome.line) ?? {};
   if (edited) return 'code';
-  const isChanged = ([path, stamp]: readonly [string, string]): boolean => {
-    const now = namedFileNow(path);
+  // An older release has not recorded what pickled arguments share.
+  const isSharingKnown = shared !== undefined || outcome.hadPlainArguments === true;
+  if (isSharingKnown && (shared ?? '') !== sharedNow) return 'sharing';
+  const isChanged = files.some(([path, stamp, relative]) => {
+    // `join` would resolve `..` without regard to links.
+    const moved = relative === undefined ? null : namedFileNow(`${dirname(output)}/${relative}`);
+    const now = moved ?? namedFileNow(path);
     return now !== null && `${now.bytes} ${now.modifiedNs}` !== stamp;
-  };
-  return files.some(isChanged) ? 'file' : undefined;
+  });
+  return isChanged ? 'file' : undefined;
 };

@@ -21,7 +21,7 @@ const digestOfBytes = (bytes: Uint8Array, kind = ''): string =>
   kind + shortDigest(createHash('sha256').update(bytes).digest('hex'));
 
 /** The digest of the first `size` bytes. Null for a file that cannot be read. */
-const digestOfFile = (path: string | Buffer, size: number): string | null => {
+export const digestOfFile = (path: string | Buffer, size: number): string | null => {
   const [hash, chunk] = [createHash('sha256'), Buffer.allocUnsafe(Math.min(size, CHUNK_BYTES))];
   let descriptor: number | undefined;
   try {

@@ -12,7 +12,7 @@ import { digestOf } from './export-guard.ts';
 import { shortDigest } from './export-manifest.ts';
 import { exportPathOf, type Content } from './export-tree.ts';
 
-type ItemFile = Content & { readonly size: number; readonly digest: string };
+export type ItemFile = Content & { readonly size: number; readonly digest: string };
 
 export interface ItemLayout {
   /** By path, beginning with `stdout` and `stderr`. */

@@ -9,7 +9,7 @@ import reprlib
 import sys
 from typing import Any
 
-from ._fingerprint import Fingerprint, combine
+from ._fingerprint import Fingerprint, combine, sharing_in
 from ._pickling import DEFINITIONS, MainVariables, dumps, dumps_with_scope, module_of
 from ._sources import source_digests
 from ._store import Store, plain_json
@@ -68,7 +68,6 @@ class Functions:
 
     def __init__(self, store: Store, initializer: Any, initargs: tuple[Any, ...]) -> None:
         self.store = store
-        self._project = os.path.realpath(os.path.dirname(os.path.dirname(store.folder)))
         self.context = Fingerprint().of(initargs)
         self._files: dict[bytes, str] = {}
         self._initializer: str | None = None
@@ -87,8 +86,7 @@ class Functions:
         """Returns the version of all that is `used`, and the name of the function's record."""
         code = used.version()
         sources = source_digests(used.modules | self._initializer_modules)
-        # Relative, so that a project can move together with its job.
-        directory = os.path.relpath(os.getcwd(), self._project)
+        directory = os.path.relpath(os.getcwd(), self.store.project)
         parts = [code, used.of((directory, sorted(sources.items()))), self._initializer_version]
         version = combine("version", parts)
         key = identity + version + os.getcwdb()
@@ -125,7 +123,7 @@ class Calls:
         # Holds the fingerprint too, whose definitions the key names by their ids.
         self._saved: dict[frozenset[object], tuple[bytes, str, Fingerprint]] = {}
 
-    def describe(self, args: tuple[Any, ...], kwargs: dict[str, Any]) -> dict[str, object]:
+    def describe(self, args: tuple[Any, ...], kwargs: dict[str, Any]) -> dict[str, str]:
         if not self._identity:
             self._used = Fingerprint()
             self._identity = self._used.of(self._function)
@@ -142,6 +140,7 @@ class Calls:
             "name": name_of_call(self._function, args, kwargs),
             "identity": combine("call", parts)[1:].hex(),
             "version": version[1:].hex(),
+            "shared": "" if plain else sharing_in((args, kwargs)),
             "function": record,
             "arguments": plain or self._functions.store.pack(dumps_with_scope((args, kwargs))),
         }

@@ -5,6 +5,7 @@ import atexit
 import collections
 import concurrent.futures
 import contextlib
+import hashlib
 import itertools
 import os
 import shlex
@@ -21,6 +22,7 @@ from ._calls import Calls, Functions
 from ._connection import Connection
 from ._errors import BrokenExecutor, CallFailed, RemoteTraceback, ResumeWarning
 from ._master import FlockstepError
+from ._starts import Starts
 from ._store import Store
 
 T = TypeVar("T")
@@ -31,8 +33,25 @@ DOUBTS = {
     'rerun="changed" runs those calls again',
     "file": "stored results of {} come from an older version of a file that an argument names; "
     'rerun="changed" runs those calls again',
+    "sharing": "stored results of {} come from equal arguments in which other parts were one "
+    'object, as in [[0]] * 2; rerun="changed" runs those calls again',
     "failure": 'calls of {} have failed in an earlier run; rerun="failed" runs them again',
 }
+
+
+class SubmittedFuture(Future[T]):
+    """`cancel` succeeds only after `prevent` has made sure that the call never begins."""
+
+    def __init__(self, prevent: Callable[[], bool]) -> None:
+        super().__init__()
+        self._prevent = prevent
+
+    def cancel(self) -> bool:
+        is_prevented = self._prevent()
+        is_cancelled = super().cancel()
+        if is_prevented:
+            self.set_running_or_notify_cancel()
+        return is_cancelled
 
 
 class Executor(concurrent.futures.Executor):
@@ -64,11 +83,14 @@ class Executor(concurrent.futures.Executor):
             raise TypeError("initializer must be a callable")
         self._output = os.path.abspath(output)
         self._store = Store(self._output)
+        self._starts = Starts(self._store)
         self._has_nodes = nodes is not None
         self._pid = os.getpid()
         self._lock = threading.RLock()
         self._numbers = itertools.count()
         self._open: dict[int, Future[Any]] = {}
+        self._identities: dict[int, str] = {}
+        self._occurrences: collections.Counter[str] = collections.Counter()
         self._warned: set[str] = set()
         self._is_shut_down = self._is_leaving = False
         self._cause: tuple[str, str] | None = None
@@ -84,12 +106,11 @@ class Executor(concurrent.futures.Executor):
             self._ready.wait()
             if self._cause is not None:
                 raise FlockstepError(*self._cause)
+            self._starts.clear()
             self._functions = Functions(self._store, initializer, tuple(initargs))
 
     def submit(self, fn: Callable[..., T], /, *args: Any, **kwargs: Any) -> Future[T]:
-        number, future = self._submit(Calls(self._functions, fn), args, kwargs)
-        future.add_done_callback(lambda it: self._cancel([number]) if it.cancelled() else None)
-        return future
+        return self._submit(Calls(self._functions, fn), args, kwargs, is_exposed=True)[1]
 
     def map(
         self,
@@ -163,21 +184,30 @@ class Executor(concurrent.futures.Executor):
             self._ended.wait()
 
     def _submit(
-        self, calls: Calls, args: tuple[Any, ...], kwargs: dict[str, Any]
+        self, calls: Calls, args: tuple[Any, ...], kwargs: dict[str, Any], is_exposed: bool = False
     ) -> tuple[int, Future[Any]]:
         self._check_open()
         number = next(self._numbers)
         future: Future[Any] = Future()
         try:
+            if is_exposed:
+                self._starts.prepare()
+                future = SubmittedFuture(lambda: self._prevent(number))
             call = calls.describe(args, kwargs)
         except Exception as error:
             future.set_exception(error)
             return number, future
         with self._lock:
             self._check_open()
+            self._identities[number] = call["identity"] = self._numbered(call["identity"])
             self._open[number] = future
             self._connection.send(type="call", id=number, **call)
         return number, future
+
+    def _numbered(self, identity: str) -> str:
+        """The n-th of several equal calls has the same identity in each run."""
+        self._occurrences[identity] += 1
+        return hashlib.sha256(f"{identity} {self._occurrences[identity]}".encode()).hexdigest()[:32]
 
     def _check_open(self) -> None:
         if os.getpid() != self._pid:
@@ -186,6 +216,20 @@ class Executor(concurrent.futures.Executor):
             raise RuntimeError("cannot schedule new futures after shutdown")
         if self._cause is not None:
             raise BrokenExecutor(*self._cause)
+
+    def _prevent(self, number: int) -> bool:
+        """Takes a waiting call back. One that turns out to have begun is marked as running."""
+        if os.getpid() != self._pid:
+            return False
+        with self._lock:
+            if number not in self._open or self._open[number].running():
+                return False
+            if not self._starts.prevent(self._identities[number]):
+                self._start(number)
+                return False
+            self._connection.send(type="cancel", ids=[number])
+            del self._open[number], self._identities[number]
+            return True
 
     def _cancel(self, numbers: list[int], kind: str = "cancel") -> None:
         for number in numbers:
@@ -200,6 +244,7 @@ class Executor(concurrent.futures.Executor):
             if future is not None and (future.running() or future.set_running_or_notify_cancel()):
                 return True
             self._open.pop(number, None)
+            self._identities.pop(number, None)
             return False
 
     def _take(self, number: int) -> Future[Any] | None:
@@ -231,15 +276,20 @@ class Executor(concurrent.futures.Executor):
         try:
             for future in filter(None, map(self._take, list(self._open))):
                 future.set_exception(BrokenExecutor(*self._cause))
+            # A node may still hold a cancelled call.
+            if self._starts.is_used and not (self._has_nodes and self._starts.has_prevented):
+                self._starts.clear()
         finally:
             atexit.unregister(self._at_exit)
             self._ready.set()
             self._ended.set()
 
     def _settle(self, ended: dict[str, Any]) -> None:
-        future = self._take(ended["id"])
+        with self._lock:
+            future, identity = self._take(ended["id"]), self._identities.pop(ended["id"], "")
         if future is None:
             return
+        self._starts.forget(identity)
         outcome = _outcome.parse(ended["line"])
         try:
             if "doubt" in ended:

@@ -196,3 +196,20 @@ class Fingerprint:
 
 def captured(function: types.FunctionType) -> object:
     return function.__closure__, function.__defaults__, function.__kwdefaults__
+
+
+def sharing_in(value: object) -> str:
+    """Tells `[[0]] * 2` from `[[0], [0]]`, whose fingerprints are equal. Empty without sharing."""
+    mutable = {list, dict, set, bytearray, getattr(sys.modules.get("numpy"), "ndarray", list)}
+    kinds = mutable | {tuple}
+    containers: list[Any] = [value]
+    places: dict[int, int] = {}
+    repeats = []
+    for place, each in enumerate(containers):
+        kind = type(each)
+        if kind in mutable and places.setdefault(id(each), place) != place:
+            repeats.append((place, places[id(each)]))
+        elif kind in (list, tuple, dict):
+            parts = each.values() if kind is dict else each
+            containers.extend(part for part in parts if type(part) in kinds)
+    return hashlib.sha256(repr(repeats).encode()).hexdigest()[:16] if repeats else ""

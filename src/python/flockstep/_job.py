@@ -13,7 +13,9 @@ from ._runtime_command import error_in, find_command, flags_of
 from ._store import Store
 
 # The columns that only an executor reads.
-INTERNAL = ("python-function", "python-arguments", "pickle", "files", "edited", "initializer")
+INTERNAL = (
+    "python-function", "python-arguments", "pickle", "files", "edited", "shared", "initializer"
+)
 
 
 class Job:

@@ -16,9 +16,9 @@ from collections.abc import Callable, Iterable, Iterator
 from typing import Any, Optional
 
 from ._fingerprint import Fingerprint
-from ._named_files import bound_arguments, file_stamps, unchanged
+from ._named_files import FileWatch, NamedFile, bound_arguments
 from ._pickling import DEFINITIONS
-from ._sources import source_digests
+from ._sources import drop_stale_bytecode, source_digests
 from ._store import Store
 
 FUNCTIONS_KEPT = 8
@@ -83,9 +83,9 @@ class Initialized:
         self._digests = {
             key: digest_of_data(value) for key, value in before.items() if key[1][:2] != "__"
         }
-        named = file_stamps(bound_arguments(loaded.function))
+        watch = FileWatch(bound_arguments(loaded.function))
         loaded.function()
-        self.files = unchanged(named)
+        self.files = watch.inputs()
         self.classes = loaded.classes
         self._after = {(owner, name): value for owner, name, value in loaded.variables()}
         self._assigned = [
@@ -117,7 +117,7 @@ class Loader:
         self._initialized: Initialized | BaseException | None = None
 
     @property
-    def initial_files(self) -> dict[str, str]:
+    def initial_files(self) -> dict[str, NamedFile]:
         """The files that `initargs` name, as the initializer found them."""
         return self._initialized.files if isinstance(self._initialized, Initialized) else {}
 
@@ -158,6 +158,7 @@ class Loader:
         sources = source_digests(record["sources"])
         if any(self._sources.setdefault(module, it) != it for module, it in sources.items()):
             raise Outdated
+        drop_stale_bytecode(sources.keys() - sys.modules.keys())
         initialized = self._initialize(record["initializer"])
         is_edited = any(sources.get(module, it) != it for module, it in record["sources"].items())
         loaded = Loaded(record, is_edited)

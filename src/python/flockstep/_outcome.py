@@ -7,8 +7,10 @@ from __future__ import annotations
 
 import contextlib
 import json
+import linecache
 import math
 import pickle
+import re
 import traceback
 from typing import Any
 
@@ -19,6 +21,7 @@ from ._store import PLAIN_VALUES_MAX, Store, plain_json
 
 SUMMARY_CHARACTERS_MAX = 300
 SUMMARY_DEPTH_MAX = 3
+FRAME_WITHOUT_SOURCE = re.compile(r'^  File "(.*)", line (\d+), in .*\n(?!    )', re.MULTILINE)
 
 
 def of_result(store: Store, value: object) -> dict[str, object]:
@@ -98,8 +101,15 @@ def result_in(store: Store, outcome: dict[str, Any]) -> Any:
     return store.unpack(outcome["pickle"]) if "pickle" in outcome else outcome["result"]
 
 
+def with_source(frame: re.Match[str]) -> str:
+    """The cells of a notebook are no files, so only the kernel has their lines."""
+    line = linecache.getline(frame[1], int(frame[2])).strip()
+    return f"{frame[0]}    {line}\n" if line else frame[0]
+
+
 def error_in(store: Store, outcome: dict[str, Any], where: str) -> BaseException:
     content, trace = store.unpack(outcome["pickle"])
+    trace = FRAME_WITHOUT_SOURCE.sub(with_source, trace)
     error: BaseException
     try:
         error = pickle.loads(content)

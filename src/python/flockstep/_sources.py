@@ -6,6 +6,7 @@ so far. Like the libraries of a command, installed packages and Python's own mod
 from __future__ import annotations
 
 import ast
+import contextlib
 import functools
 import hashlib
 import importlib.machinery
@@ -77,6 +78,15 @@ def source_digests(modules: Iterable[str]) -> dict[str, str]:
             imported.update(absolute(name, package) for name in names)
         waiting |= imported - seen
     return digests
+
+
+def drop_stale_bytecode(modules: Iterable[str]) -> None:
+    """Python compares only the size and whole seconds, so it can miss a quick edit."""
+    for spec in filter(None, map(find, modules)):
+        if spec.origin and spec.cached and spec.cached != spec.origin:
+            with contextlib.suppress(OSError):
+                if os.stat(spec.cached).st_mtime_ns <= os.stat(spec.origin).st_ctime_ns:
+                    os.unlink(spec.cached)
 
 
 def absolute(module: str, package: str | None) -> str:

@@ -3,6 +3,7 @@ from __future__ import annotations
 
 import base64
 import contextlib
+import errno
 import hashlib
 import json
 import math
@@ -62,26 +63,43 @@ def sync_directory(path: str) -> None:
         os.close(descriptor)
 
 
+def refresh_directory(path: str) -> None:
+    """Opening a directory makes an NFS client forget that a name in it was absent."""
+    os.close(os.open(path, os.O_RDONLY))
+
+
+def replace_file(path: str, content: bytes) -> None:
+    temporary = f"{path}.{os.urandom(8).hex()}.tmp"
+    try:
+        with open(temporary, "xb") as file:
+            file.write(content)
+            file.flush()
+            os.fsync(file.fileno())
+        os.replace(temporary, path)
+    except BaseException:
+        with contextlib.suppress(OSError):
+            os.unlink(temporary)
+        raise
+
+
 class Store:
     def __init__(self, output: str) -> None:
         self.folder = os.path.join(output, FOLDER)
+        # Paths are stored relative to this, so that a project can move together with its job.
+        self.project = os.path.realpath(os.path.dirname(output))
 
     def write(self, content: bytes) -> str:
         """Returns the file's name once the file is durable, so that a record may name it."""
         name = name_of(content)
         path = os.path.join(self.folder, name)
         if not self.holds(path, content):
-            temporary = f"{path}.{os.urandom(8).hex()}.tmp"
             try:
-                with open(temporary, "xb") as file:
-                    file.write(content)
-                    file.flush()
-                    os.fsync(file.fileno())
-                os.replace(temporary, path)
-            except BaseException:
-                with contextlib.suppress(OSError):
-                    os.unlink(temporary)
-                raise
+                replace_file(path, content)
+            except OSError as error:
+                # `gc` removes the partial file of a writer that seems to be dead.
+                if error.errno not in (errno.ENOENT, errno.ESTALE):
+                    raise
+                replace_file(path, content)
         sync_directory(self.folder)
         return name
 
@@ -99,8 +117,7 @@ class Store:
                 with open(path, "rb") as file:
                     content = file.read()
             except FileNotFoundError:
-                # Opening the folder makes an NFS client forget that the name was absent.
-                os.close(os.open(self.folder, os.O_RDONLY))
+                refresh_directory(self.folder)
                 continue
             if name_of(content) != name:
                 raise FlockstepError("E_RECORD", f"{path} is damaged")

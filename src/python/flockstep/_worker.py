@@ -13,6 +13,7 @@ import os
 import pickle
 import resource
 import sys
+import time
 import traceback
 import urllib.parse
 from collections.abc import Iterator
@@ -28,13 +29,18 @@ if __name__ == "__main__":
     SPEC.loader.exec_module(sys.modules["flockstep"])
 
 from flockstep import _outcome
+from flockstep._fingerprint import sharing_in
 from flockstep._loading import InitializerFailed, Loader, Outdated
-from flockstep._named_files import bound_arguments, file_stamps, unchanged
+from flockstep._named_files import FileWatch, bound_arguments, stamp_of
+from flockstep._starts import Starts
 from flockstep._store import Store
 
 CHANNEL = 3
 # The exit statuses of a call, as cli/executor/outcomes.ts reads them.
 RETURNED, RAISED, HOST_FAILED = 0, 1, 69
+# As in records/items/python-call.ts.
+IDENTITY_IN_KEY = slice(12, 44)
+CANCELLED_WAIT_SECONDS = 30
 
 
 def flush_output() -> None:
@@ -51,6 +57,7 @@ def processor_seconds() -> float:
 class Worker:
     def __init__(self, output: str, is_resident: bool) -> None:
         self.store = Store(output)
+        self.starts = Starts(self.store)
         self.loader = Loader(self.store, self.untimed)
         self.replies = open(CHANNEL, "wb", closefd=False) if is_resident else None
         self.pid = os.getpid()
@@ -71,15 +78,27 @@ class Worker:
             return json.loads(arguments), {}
         return self.loader.adopt(*self.store.unpack(arguments))
 
+    def begin(self) -> None:
+        """A cancelled call waits for its master to end it, so that the job records the reason."""
+        identity = os.environ.get("FLOCKSTEP_ITEM", "")[IDENTITY_IN_KEY]
+        if not identity or self.starts.begin(identity):
+            return
+        with self.untimed():
+            for _ in range(CANCELLED_WAIT_SECONDS):
+                time.sleep(1)
+                if self.starts.begin(identity):
+                    return
+        raise RuntimeError("the script has cancelled this call")
+
     def call(self, record: str, arguments: str) -> tuple[int, dict[str, object]]:
         try:
+            self.begin()
             loaded = self.loader.activate(record)
             function = loaded.function
             if isinstance(function, bytes):
                 function = self.loader.adopt(*pickle.loads(function))
             args, kwargs = self.unpack(arguments)
-            named = file_stamps([*args, *kwargs.values(), *bound_arguments(function)])
-            initial = file_stamps(self.loader.initial_files)
+            shared = "" if arguments.startswith("[") else sharing_in((args, kwargs))
             status, outcome = self.apply(function, args, kwargs)
         except Outdated:
             raise
@@ -87,26 +106,41 @@ class Worker:
             return HOST_FAILED, {**self.report(failure.__cause__ or failure), "initializer": True}
         except Exception as error:
             return HOST_FAILED, self.report(error)
-        read = unchanged(named)
-        # The call has used the version that the initializer saw, even if there is a newer one.
-        read.update({path: self.loader.initial_files[path] for path in unchanged(initial)})
-        if read:
-            outcome["files"] = list(read.items())
         if loaded.is_edited:
             outcome["edited"] = True
+        if shared:
+            outcome["shared"] = shared
         return status, outcome
 
     def apply(self, function: Any, args: Any, kwargs: Any) -> tuple[int, dict[str, object]]:
+        initial = {path: stamp_of(path) for path in self.loader.initial_files}
+        watch = FileWatch([*args, *kwargs.values(), *bound_arguments(function)])
         try:
             value = function(*args, **kwargs)
         except BaseException as error:
             self.end_if_forked(error)
-            return RAISED, self.report(error)
+            files = self.used_files(watch, initial)
+            return RAISED, {**self.report(error), **files}
         self.end_if_forked(SystemExit())
+        files = self.used_files(watch, initial)
         try:
-            return RETURNED, _outcome.of_result(self.store, value)
+            return RETURNED, {**_outcome.of_result(self.store, value), **files}
         except Exception as error:
-            return HOST_FAILED if isinstance(error, OSError) else RAISED, self.report(error)
+            status = HOST_FAILED if isinstance(error, OSError) else RAISED
+            return status, {**self.report(error), **files}
+
+    def used_files(self, watch: FileWatch, initial: dict[str, str | None]) -> dict[str, object]:
+        """`initial` has the stamps that the initializer's files had when the call began."""
+        files = watch.inputs()
+        for path, stamp in initial.items():
+            if stamp_of(path) == stamp:
+                # The call has used the version that the initializer saw, even if it is outdated.
+                files[path] = self.loader.initial_files[path]
+        rows = [
+            (path, stamp, os.path.relpath(path, self.store.project)) if relative else (path, stamp)
+            for path, (stamp, relative) in files.items()
+        ]
+        return {"files": rows} if rows else {}
 
     def end_if_forked(self, error: BaseException) -> None:
         """A child that leaves the function must neither answer nor take the next call."""

@@ -1,19 +1,20 @@
 """What this executor does beyond the standard library's."""
 import concurrent.futures
 import functools
-import glob
-import math
 import os
+import py_compile
+import shutil
 import subprocess
 import sys
 import time
 import unittest
+from unittest import mock
 
 import flockstep
 from support import held, lines, note, python, run, until, write
 
 MAIN = """
-    import dataclasses, enum, functools, multiprocessing, os, flockstep, support
+    import dataclasses, enum, functools, linecache, multiprocessing, os, flockstep, support
     model, cache, scale = None, {}, 1
 
     class Kind(enum.Enum):
@@ -51,8 +52,10 @@ MAIN = """
         with multiprocessing.get_context("fork").Pool(1) as pool:
             return pool.map(fib, [10])
 
-    def fail():
-        raise Odd(1, 2)
+    # As a notebook defines a function.
+    cell = "def fail(): raise Odd(1, 2)"
+    linecache.cache["cell"] = (len(cell), None, [cell], "cell")
+    exec(compile(cell, "cell", "exec"))
 
     def apply(function):
         return function()
@@ -65,6 +68,7 @@ MAIN = """
         assert pool.submit(nested).result() == [55]
         error = pool.submit(fail).exception()
         assert (type(error), str(error)) == (Odd, "1 and 2"), error
+        assert cell in str(error.__cause__), error.__cause__
         assert pool.submit(len, bytes(10**6)).result() == 10**6
         assert pool.submit(apply, lambda: (model, scale)).result() == ("model", 1)
 """
@@ -97,45 +101,71 @@ class Calls(unittest.TestCase):
         step("1", "", "ab", "A1 failed", "ab")
         write("b", "B")
         step("1", "", "aba", "A1 failed A1", "a", 'rerun="failed"')
-        step("1", "failed", "ab", "A1 B1", "b")
-        step("2", "", "abb", "A1 B1 B2", "b", "another version of the function")
-        step("2", "changed", "abb", "A2 B2 B2", "ab")
         write("a", "new")
-        step("2", "", "ab", "A2 B2", "", "older version of a file")
-        step("2", "changed", "ab", "new2 B2", "a")
+        step("1", "failed", "ab", "A1 B1", "b", "older version of a file")
+        step("2", "", "abb", "A1 B1 B2", "b", "another version of the function")
+        step("2", "changed", "abb", "new2 B2 B2", "ab")
         step("2", "all", "b", "B2", "b")
-        rows = flockstep.open().results(current=True)
+        rows = flockstep.Job("flockstep-out").results(current=True)
         self.assertEqual([(row["input"], row["result"]) for row in rows], [("read('b')", "B2")])
 
-    def test_the_files_of_a_partial_and_of_initargs_are_watched(self):
+    def test_files_and_shared_arguments_are_compared_also_in_a_copy_of_the_project(self):
         def load(path):
             os.environ["MODEL"] = lines(path)[0]
 
-        def read(path):
-            note("ran")
-            return os.environ["MODEL"] + lines(path)[0]
+        def slow(path):
+            return lines(path), held("edited")
+
+        def extend(path):
+            note(path, len(lines(path)))
+
+        def poke(grid, _):
+            grid[0][0] = 1
+            return grid[1][0]
+
+        def results(*grids):
+            with flockstep.Executor(**options) as pool:
+                calls = [pool.submit(lines, name) for name in ("copied", "late.txt")]
+                calls.append(pool.submit(functools.partial(lines, file="bound")))
+                calls.append(pool.submit(os.getenv, "MODEL"))
+                calls += [pool.submit(poke, grid, n) for n, grid in enumerate(grids)]
+                pool.submit(extend, "output")
+                read = pool.submit(slow, "during")
+                if not os.path.exists("edited"):
+                    until(lambda: lines("begun"))
+                    write("during", "newer")
+                    with self.assertWarnsRegex(flockstep.ResumeWarning, "older version of a file"):
+                        note("edited")
+                        read.result()
+            return [read.result()[0], *(call.result() for call in calls)]
 
         options = {"workers": 1, "rerun": "changed", "initializer": load, "initargs": ["model"]}
-        write("model", "m")
-        for file, text, result in [
-            ("data", "d", "md"), ("data", "DD", "mDD"), ("model", "MM", "MMDD"), ("x", "", "MMDD")
-        ]:
-            write(file, text)
-            with flockstep.Executor(**options) as pool:
-                self.assertEqual(pool.submit(functools.partial(read, path="data")).result(), result)
-        self.assertEqual(len(lines("ran")), 3)
+        old, newer = ["old"], ["newer"]
+        os.mkdir("first")
+        os.chdir("first")
+        for name in ("copied", "during", "output", "bound", "model"):
+            note(name, "old")
+        self.assertEqual(results([[0]] * 2, [[0], [0]]), [old, old, [], old, "old", 1, 0])
+        os.chdir(shutil.copytree(".", "../second"))
+        for name in ("copied", "late.txt", "bound"):
+            write(name, "newer")
+        self.assertEqual(results([[0], [0]], [[0]] * 2), [newer] * 4 + ["old", 0, 1])
+        self.assertEqual(lines("output"), ["old", "1"])
+        write("model", "newer")
+        self.assertEqual(results()[-1], "newer")
 
-    def test_every_dictionary_has_its_columns_and_is_unpickled(self):
-        others = [0.5, math.inf, None, {"a": 1}, (1,), {"a": "x" * 2900}]
-        values = [{"n": n, "other": other} for n, other in enumerate(others)]
-        with flockstep.Executor(workers=1) as pool:
-            self.assertEqual(list(pool.map(dict, values)), values)
-        rows = {row["result.n"]: row["result"] for row in flockstep.open().results(unpickle=True)}
-        self.assertEqual(rows, dict(enumerate(values)))
-        added = subprocess.run(["flockstep", "add", ":::", "9"], capture_output=True, text=True)
-        self.assertIn("are Python calls", added.stderr)
+    def a_cancelled_call_does_not_begin_while_its_master_is_unaware(self, pool):
+        first, victim = pool.submit(held, "first"), pool.submit(note, "ran")
+        until(first.running)
+        with mock.patch.object(pool._connection, "send") as late:
+            self.assertTrue(victim.cancel())
+        note("first")
+        first.result()
+        time.sleep(2)
+        pool._connection.send(**late.call_args.kwargs)
+        self.assertEqual(pool.submit(lines, "ran").result(), [])
 
-    def test_a_module_that_is_edited_meanwhile_is_loaded_again_or_reported(self):
+    def test_a_worker_notices_an_edited_module_and_a_cancelled_call(self):
         write("edited.py", "def get(): return 1")
         sys.path.append(os.getcwd())
         import edited
@@ -150,6 +180,13 @@ class Calls(unittest.TestCase):
                 self.assertEqual(waiting.result(), 22)
             write("edited.py", "def get(): return 333")
             self.assertEqual(pool.submit(edited.get).result(), 333)
+            py_compile.compile("edited.py")
+            compiled = os.stat("edited.py")
+            write("edited.py", "def get(): return 444")
+            os.utime("edited.py", ns=(compiled.st_atime_ns, compiled.st_mtime_ns))
+            self.assertEqual(pool.submit(edited.get).result(), 444)
+            self.a_cancelled_call_does_not_begin_while_its_master_is_unaware(pool)
+        self.assertFalse(os.path.exists("flockstep-out/python/starts"))
 
     def test_a_call_that_exits_or_hangs_fails_alone(self):
         def start():
@@ -191,10 +228,10 @@ class Calls(unittest.TestCase):
         note("a")
         with flockstep.Executor(out, workers=1) as pool:
             self.assertEqual(list(pool.map(held, "ab")), ["a", "b"])
-        self.assertEqual(flockstep.open(out).status()["state"], "done")
+        self.assertEqual(flockstep.Job(out).status()["state"], "done")
         self.assertEqual(lines("begun").count("b"), 1)
 
-    def test_wrong_arguments_and_damaged_files_are_named(self):
+    def test_wrong_arguments_are_named(self):
         run("flockstep", "run", "--output=other", "--", "echo", '{"n": {}}', ":::", "7")
         self.assertEqual(flockstep.open("other").results()[0]["n"], 7)
         for options, text in [
@@ -204,14 +241,3 @@ class Calls(unittest.TestCase):
         ]:
             self.assertRaisesRegex(flockstep.FlockstepError, text, flockstep.Executor, **options)
         self.assertRaisesRegex(flockstep.FlockstepError, "E_DIRECTORY", flockstep.open, "absent")
-        with flockstep.Executor(workers=1) as pool:
-            pool.submit(bytes, 50_000)
-        job = flockstep.open()
-        self.assertEqual(job.results(unpickle=True)[0]["result"], bytes(50_000))
-        file = max(glob.glob("flockstep-out/python/*"), key=os.path.getsize)
-        note(file)
-        self.assertEqual(job.results()[0]["result"], "<50000 bytes>")
-        self.assertRaisesRegex(flockstep.FlockstepError, "damaged", job.results, unpickle=True)
-        os.unlink(file)
-        with flockstep.Executor(workers=1, rerun="failed") as pool:
-            self.assertEqual(pool.submit(bytes, 50_000).result(), bytes(50_000))

@@ -9,11 +9,11 @@ import time
 PATIENCE_SECONDS = 300
 
 
-def until(is_so):
+def until(is_so, pause=0.02):
     deadline = time.monotonic() + PATIENCE_SECONDS
     while not is_so():
         assert time.monotonic() < deadline, "waited in vain"
-        time.sleep(0.02)
+        time.sleep(pause)
 
 
 def note(file, text=""):

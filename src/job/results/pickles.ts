@@ -1,0 +1,125 @@
+/** Finds and checks the pickles of Python calls, for `verify` and `--export`. */
+import { basename, join } from 'node:path';
+import { freshStatus } from '../../fs/status.ts';
+import { lastLinesOf, readHead } from '../../fs/tail.ts';
+import type { Finding } from '../../ledger/rules/invariants.ts';
+import type { ItemState } from '../../records/items/item.ts';
+import {
+  callOf,
+  generationIn,
+  identityIn,
+  OUTCOME_BYTES_MAX,
+  outcomeFieldsIn,
+  pickleNameIn,
+  PYTHON_FOLDER,
+} from '../../records/items/python-call.ts';
+import { outputLayout } from '../../records/output-layout.ts';
+import { inlineBytesOf, type Result } from '../../records/result.ts';
+import { digestOf, digestOfFile } from './export-guard.ts';
+import type { ItemFile, ItemLayout } from './item-layout.ts';
+
+export const RESULT_PICKLE = 'result.pickle';
+
+/** The file of a function is a dictionary in protocol 4, which has this entry before the code. */
+const INITIALIZER = /initializer\x94\x8c ([0-9a-f]{32})\x94/;
+const FUNCTION_HEAD_BYTES = 1024 * 1024;
+
+/** Undefined unless the record is that of a call whose result JSON cannot hold. */
+const packedResultOf = (record: Result | null, output: string): string | undefined => {
+  if (record?.exitStatus !== 0 || callOf(record) === null) return undefined;
+  const { file } = record.stdout;
+  const lines = file
+    ? lastLinesOf(join(output, outputLayout.file(file.sha256)), OUTCOME_BYTES_MAX)
+    : inlineBytesOf(record.stdout).toString().trimEnd().split('\n');
+  return outcomeFieldsIn(lines.at(-1) ?? '')?.pickle;
+};
+
+/** '' if the file is whole. No record has its size, so all of it is read. */
+export const pickleFault = (path: string): string => {
+  const status = freshStatus(path);
+  if (status === null) return 'is missing';
+  const digest = digestOfFile(path, Number(status.size));
+  if (digest === null) return 'cannot be read';
+  return digest === basename(path) ? '' : 'is damaged';
+};
+
+const fileOfPacked = (packed: string, output: string): ItemFile | null => {
+  const name = pickleNameIn(packed);
+  if (name === undefined) {
+    const bytes = Buffer.from(packed, 'base64');
+    return { bytes, size: bytes.length, digest: digestOf({ bytes }) };
+  }
+  const path = join(output, PYTHON_FOLDER, name);
+  const status = freshStatus(path);
+  return status && { path, size: Number(status.size), digest: name };
+};
+
+/** Adds the pickled result of a call, if it has one. Null if this host does not see its file. */
+export const withResultPickle = (
+  layout: ItemLayout,
+  record: Result | null,
+  { output, folder }: Readonly<Record<'output' | 'folder', string>>,
+): ItemLayout | null => {
+  const packed = packedResultOf(record, output);
+  if (packed === undefined) return layout;
+  const file = fileOfPacked(packed, output);
+  return (
+    file && { ...layout, files: new Map(layout.files).set(`${folder}/${RESULT_PICKLE}`, file) }
+  );
+};
+
+interface Needs {
+  readonly call: string;
+  readonly generation: number;
+  readonly files: Readonly<Record<'function' | 'arguments' | 'result', string | undefined>>;
+}
+
+/** Checks the files of open calls, and of each call's newest result: a rerun mends a lost one. */
+export class PickleAudit {
+  private readonly output: string;
+  /** An open call by its key, and a result by its call's identity. */
+  private readonly needs = new Map<string, Needs>();
+
+  constructor(output: string) {
+    this.output = output;
+  }
+
+  noteItem(item: string, state: ItemState): void {
+    if (state.phase === 'pending' || state.phase === 'leased') this.note(item, item, state);
+  }
+
+  noteResult(result: Result): void {
+    this.note(identityIn(result.item), result.item, result, packedResultOf(result, this.output));
+  }
+
+  private note(key: string, item: string, input: ItemState | Result, packed?: string): void {
+    const call = callOf(input);
+    const generation = generationIn(item);
+    if (call === null || generation < (this.needs.get(key)?.generation ?? 0)) return;
+    const files = {
+      ...call,
+      arguments: pickleNameIn(call.arguments),
+      result: pickleNameIn(packed),
+    };
+    this.needs.set(key, { call: input.name ?? item, generation, files });
+  }
+
+  findings(): Finding[] {
+    const findings: Finding[] = [];
+    const checked = new Set<string>();
+    const check = (call: string, role: string, name?: string): void => {
+      if (name === undefined || checked.has(name)) return;
+      checked.add(name);
+      const path = `${PYTHON_FOLDER}/${name}`;
+      const fault = pickleFault(join(this.output, path));
+      if (fault !== '') findings.push({ path, text: `${fault}: it holds the ${role} of ${call}` });
+      else if (role === 'function') {
+        const head = readHead(join(this.output, path), FUNCTION_HEAD_BYTES);
+        check(call, 'initializer', INITIALIZER.exec(head.toString('latin1'))?.[1]);
+      }
+    };
+    for (const { call, files } of this.needs.values())
+      for (const [role, name] of Object.entries(files)) check(call, role, name);
+    return findings;
+  }
+}

@@ -1,0 +1,69 @@
+/** How a Python executor stores a call: the item's key and values, and the files that they name. */
+import { hash } from 'node:crypto';
+import type { Parameters } from './item.ts';
+
+/** The executor's folder in the output directory. */
+export const PYTHON_FOLDER = 'python';
+
+/** The names of an item's two values. With a hyphen, they do not become environment variables. */
+export const FUNCTION = 'python-function';
+export const ARGUMENTS = 'python-arguments';
+
+/**
+ * Each version of a call is an item of its own, whose key has four parts: 12 digits that depend on
+ * the rest, 32 of the call's identity, 16 of its version, and 4 that count its earlier results.
+ */
+export const callKeyOf = (identity: string, version: string, generation: number): string => {
+  const parts = identity + version + generation.toString(16).padStart(4, '0');
+  return hash('sha256', parts).slice(0, 12) + parts;
+};
+
+export const identityIn = (key: string): string => key.slice(12, 44);
+export const versionIn = (key: string): string => key.slice(44, 60);
+export const generationIn = (key: string): number => parseInt(key.slice(60), 16);
+
+/** The file that a packed value names. Undefined if the value is in the text itself. */
+export const pickleNameIn = (packed = ''): string | undefined =>
+  /^@([0-9a-f]{32})$/.exec(packed)?.[1];
+
+/** The name of the function's file, and the arguments. Null for the item of a command. */
+export const callOf = ({
+  parameters,
+}: {
+  readonly parameters?: Parameters | undefined;
+}): { readonly function: string; readonly arguments: string } | null => {
+  const valueOf = (wanted: string): string =>
+    parameters?.find(({ name }) => name === wanted)?.value ?? '';
+  const file = valueOf(FUNCTION);
+  return /^[0-9a-f]{32}$/.test(file) ? { function: file, arguments: valueOf(ARGUMENTS) } : null;
+};
+
+/** A pickle that is being written. No writer uses such a name twice. */
+export const isPartialPickle = (name: string): boolean =>
+  /^[0-9a-f]{32}\.[0-9a-f]{16}\.tmp$/.test(name);
+
+/** What the last line of a call has besides its result (src/python/flockstep/_outcome.py). */
+interface OutcomeFields {
+  readonly pickle?: string;
+  /** A module was edited between the call's submission and its run. */
+  readonly edited?: boolean;
+  /**
+   * The path of each file that an argument names, with its size and time. For a relative name, also
+   * its path from the folder that holds the output directory.
+   */
+  readonly files?: readonly (readonly [string, string, string?])[];
+  /** A digest of which containers in the arguments were one object, if any were. */
+  readonly shared?: string;
+}
+
+/** The last line of a call lies within this many bytes of the end of its output. */
+export const OUTCOME_BYTES_MAX = 256 * 1024;
+
+/** Null if the line was cut. */
+export const outcomeFieldsIn = (line: string): OutcomeFields | null => {
+  try {
+    return JSON.parse(line) as OutcomeFields | null;
+  } catch {
+    return null;
+  }
+};
