@@ -22,7 +22,7 @@ export {
 } from './api/host.ts';
 export { join, type JoinOptions } from './api/join.ts';
 export { openJob } from './api/job/open.ts';
-export { submit } from './api/job/submit.ts';
+export { submit } from './cli/submit/from-program.ts';
 export type {
   EndedResult,
   FollowOptions,

@@ -5,15 +5,15 @@
  */
 import { randomBytes } from 'node:crypto';
 import { readFileSync, renameSync, writeFileSync } from 'node:fs';
-import { exactEnvironment, workingDirectory } from '../fs/process/raw-bytes.ts';
+import { exactEnvironment } from '../fs/process/raw-bytes.ts';
 import { errnoOf, storeError } from '../records/errors.ts';
 import { bytesOfText, textOfBytes } from '../words/bytes.ts';
 
 /** These name credentials that end with a login, so those of the present process count. */
 const OF_LOGIN = /^(KRB5CCNAME|SLURM_JWT|SSH_AUTH_SOCK|X509_USER_PROXY)$/;
 
-export const storeEnvironment = (path: string): void => {
-  const text = Object.entries({ ...exactEnvironment(), PWD: workingDirectory() })
+export const storeEnvironment = (path: string, environment: NodeJS.ProcessEnv): void => {
+  const text = Object.entries(environment)
     .filter(([name]) => !OF_LOGIN.test(name))
     .map(([name, value]) => `${name}=${value}\0`)
     .join('');

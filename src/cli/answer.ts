@@ -3,7 +3,6 @@
  * into one file (bundle.mjs). Its imports are static, because Node parses a dynamically imported
  * module of a bundle, and all below it, twice.
  */
-import { statSync } from 'node:fs';
 import { add, cancel, pauseOrResume, stop } from './steering/commands.ts';
 import { agent } from './commands/agent.ts';
 import { completion } from './commands/completion.ts';
@@ -35,7 +34,7 @@ import { storeListingIfDue } from './run/listing-ahead.ts';
 import { runOrMaster } from './run/run.ts';
 import { status } from './commands/status.ts';
 import { inAllocation } from './submit/in-allocation.ts';
-import { submit } from './submit/submit.ts';
+import { submit } from './submit/command.ts';
 import { wait } from './submit/wait.ts';
 import { top } from './commands/top.ts';
 import { verify } from './commands/verify.ts';
@@ -79,15 +78,6 @@ const runMasters: Perform = (parsed) =>
 /** Resolves to the exit status. */
 export const perform: Perform = (parsed) => (COMMANDS[parsed.command.name] ?? runMasters)(parsed);
 
-/** A path that cannot be looked at is refused later, and needs no warning besides. */
-const mayBeDirectory = (path: string): boolean => {
-  try {
-    return statSync(path).isDirectory();
-  } catch {
-    return true;
-  }
-};
-
 /** Of the processes that get one command line, only the first speaks about it. */
 const isFirstWithLine = ({ values, command }: Parsed): boolean => {
   if (values.parent !== undefined || values.allocation !== undefined) return false;
@@ -120,7 +110,7 @@ const codeOf = async (words: readonly string[]): Promise<number> => {
       return 0;
     }
     const { parsed } = result;
-    const unused = unusedOptions(parsed, mayBeDirectory);
+    const unused = unusedOptions(parsed);
     if (unused.length > 0 && isFirstWithLine(parsed)) for (const text of unused) printWarning(text);
     if (readsFromOutside(parsed)) beginReadingLine();
     const exitCode = await perform(parsed);

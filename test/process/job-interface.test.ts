@@ -42,12 +42,27 @@ test('the programs of the how-to print what it shows', (context) => {
 test('steering a queued job prints nothing, handles no signal and keeps the working directory', (context) => {
   const program = `
     import assert from 'node:assert/strict';
+    import { subscribe } from 'node:diagnostics_channel';
+    import { readFileSync } from 'node:fs';
     import { submit } from 'flockstep';
+    const started = [];
+    subscribe('child_process', (event) => started.push(event.process));
     process.on('newListener', (name) => name.startsWith('SIG') && console.log(name));
     const options = { command: ['echo'], values: ['a', ':::', 'two\\nlines'], output: 'out' };
     await assert.rejects(submit({ ...options, time: 'soon' }), { code: 'E_USAGE', message: /"soon"/ });
     await assert.rejects(submit({ ...options, flags: ['--dry-run'] }), { code: 'E_USAGE' });
-    const job = await submit(options);
+    const said = [];
+    process.env.SEED = 'at the call';
+    const submitted = submit({ ...options, onMessage: (line) => said.push(line) });
+    process.env.SEED = 'later';
+    const job = await submitted;
+    assert.match(said.join(), /3 to run.*submitted 1 batch job/);
+    assert.match(readFileSync('out/.flockstep/submissions/1/environment', 'utf8'), /SEED=at the call/);
+    const moved = submit({ ...options, output: 'other' });
+    process.chdir('in');
+    await assert.rejects(moved, { code: 'E_USAGE', message: /working directory/ });
+    process.chdir('..');
+    assert.ok(started.length > 0 && !started.some((child) => child.spawnfile === process.execPath));
     const { state, items } = await job.status();
     assert.deepEqual([state, items.pending], ['queued', 3]);
     await assert.rejects(job.wait({ signal: AbortSignal.timeout(100) }), { name: 'TimeoutError' });

@@ -12,7 +12,7 @@ import { lastSelection } from '../../ledger/selection/selections.ts';
 import { FlockstepError } from '../../records/errors.ts';
 import type { StoredRequest } from '../../records/record-kinds.ts';
 import { printWarning } from '../output.ts';
-import { submit } from '../submit/submit.ts';
+import { submit } from '../submit/command.ts';
 import { attachedPath } from './hold.ts';
 import { replaceFile, type JobLine } from './job-line.ts';
 import type { Runner, RunnerEvents } from './runner.ts';

@@ -3,6 +3,7 @@
  * command still does what the rest of the line asks. Options from the environment are left out:
  * they are meant for whichever command can use them.
  */
+import { statSync } from 'node:fs';
 import { beginOfSources } from '../../records/items/combinations.ts';
 import { EXPLORATION_FLAGS, type FlagName, type FlagValues } from './flags.ts';
 import type { Parsed } from './parse.ts';
@@ -113,8 +114,17 @@ const SEEM_TO_ADD_UP: readonly FlagName[] = [
   ...(['metrics', 'fuzzer-options', 'afl-sync', 'columns', 'export', 'master'] as const),
 ];
 
+/** A path that cannot be looked at is refused later, and needs no warning besides. */
+const mayBeDirectory = (path: string): boolean => {
+  try {
+    return statSync(path).isDirectory();
+  } catch {
+    return true;
+  }
+};
+
 /** A line for each cause. With --quiet, only the one about --quiet itself. */
-export const unusedOptions = (parsed: Parsed, isDirectory: (path: string) => boolean): string[] => {
+export const unusedOptions = (parsed: Parsed, isDirectory = mayBeDirectory): string[] => {
   const { values, typed, repeated } = parsed;
   const areDirectories = [values.input ?? []].flat().map((it) => it !== '-' && isDirectory(it));
   const line = { ...parsed, areDirectories };

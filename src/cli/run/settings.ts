@@ -133,7 +133,7 @@ export const AGENT_COMMAND = ['agent', '{}', '{out}'] as const;
 /** Limits the sum of one client's pending claims and held items. */
 const AGENT_WORKERS = 64;
 
-const STDIN = /^(?:\/dev\/stdin|\/(?:dev|proc\/self)\/fd\/0)$/;
+export const STDIN = /^(?:\/dev\/stdin|\/(?:dev|proc\/self)\/fd\/0)$/;
 
 const fileOf = (path: string): string => (STDIN.test(path) ? '-' : path);
 

@@ -1,17 +1,19 @@
 /** Checks the inputs and the command of `submit` on the login node, where a mistake costs no wait. */
+import { isMainThread } from 'node:worker_threads';
 import { CheckedItems } from '../../allocations/checked-items.ts';
 import { storeInputs, type CheckedInput } from '../../allocations/stored-inputs.ts';
 import { previewHost, type RunPreview } from '../../api/preview.ts';
 import { readClusterKey } from '../../fs/cluster-key.ts';
 import type { RealDirectory } from '../../fs/directory.ts';
 import { loadFlock } from '../../fs/locks/flock.ts';
+import { workingDirectory } from '../../fs/process/raw-bytes.ts';
 import { inputSources } from '../../inputs/files/source.ts';
 import { publicCounts } from '../../ledger/rules/summary.ts';
 import { silentLog, type Log } from '../../ports/log.ts';
 import { commandExpander } from '../../command/expansion.ts';
+import { refuseUsage } from '../../records/errors.ts';
 import type { Submission } from '../../records/record-kinds.ts';
 import { eventLine } from '../../text/progress.ts';
-import { hostOptions } from '../run/run.ts';
 import type { Settings } from '../run/settings.ts';
 import type { Order } from './order.ts';
 import { awaitedJobs } from './step.ts';
@@ -48,10 +50,13 @@ const factsOf = ({ input, nullSeparated, copies }: Settings, { items, job }: Run
 };
 
 /** Throws what a master would. `warn` gets the refused inputs, and `say` the other remarks. */
-export const checkOrder = async (
-  { settings, step }: Order,
-  { say, warn }: Record<'say' | 'warn', (text: string) => void>,
-): Promise<Checked> => {
+export const checkOrder = async ({
+  settings,
+  step,
+  directory,
+  say,
+  warn,
+}: Order): Promise<Checked> => {
   const awaited = step === null ? [] : await awaitedJobs(step);
   const log: Log = {
     ...silentLog,
@@ -61,12 +66,15 @@ export const checkOrder = async (
     },
   };
   const open = new CheckedItems();
-  const preview = await previewHost(hostOptions(settings, log), settings.master, 1, (_, item) =>
+  const preview = await previewHost({ ...settings, log }, settings.master, 1, (_, item) =>
     open.add(item),
   );
   const { items, first, refused, job } = preview;
   const found = { file: open.file, facts: factsOf(settings, preview) };
-  loadFlock();
+  if (workingDirectory() !== directory)
+    refuseUsage('the working directory has changed during submit: await it before you change that');
+  // The addon keeps global state, so a program's worker thread must not load it.
+  if (isMainThread) loadFlock();
   if (settings.clusterKey !== null) readClusterKey(settings.clusterKey);
   for (const values of first) {
     const expansion = commandExpander(settings.master)(values);

@@ -14,7 +14,7 @@ import { inputSources } from '../../inputs/files/source.ts';
 import { filesOf, type ValuesSpec } from '../../inputs/values/load.ts';
 import { isRegular, shownAs } from '../../inputs/values/text.ts';
 import { messageOf, refuseUsage, storeError } from '../../records/errors.ts';
-import type { Settings } from '../run/settings.ts';
+import { STDIN, type Settings } from '../run/settings.ts';
 
 const STREAM_BYTES_MAX = 256 * 2 ** 20;
 /** The limit of `inputs` in the record of a submission. */
@@ -88,6 +88,7 @@ const listFilesOf = (settings: Settings): string[] => {
 export const readLists = async (
   given: Settings,
   typed: readonly string[],
+  standardInput?: Buffer,
 ): Promise<{ settings: Settings; inputs: CheckedInput[] }> => {
   const names = [...typed, ...(given.values === null ? [] : filesOf(given.values))];
   const streams = new Set(names.filter(isStream));
@@ -100,7 +101,10 @@ export const readLists = async (
   if (files.length + streams.size > LISTS_MAX)
     refuseUsage(`submit stores at most ${LISTS_MAX} lists: join them into fewer files`);
   const inputs: CheckedInput[] = [];
-  for (const path of streams) inputs.push(checkedInput('-', await readStream(path)));
+  for (const path of streams) {
+    const own = STDIN.test(path) || path === '-' ? standardInput : undefined;
+    inputs.push(checkedInput('-', own ?? (await readStream(path))));
+  }
   for (const path of files) {
     // A node may know the working directory by another path.
     const name = names.find((each) => each !== '-' && resolve(each) === path) ?? path;

@@ -11,7 +11,6 @@ import type { StoredSubmission } from '../../allocations/submission.ts';
 import { addMissing } from '../../allocations/version-1.ts';
 import { FlockstepError, messageOf } from '../../records/errors.ts';
 import { plural } from '../../words/words.ts';
-import { sayer, warn } from './messages.ts';
 import type { Order } from './order.ts';
 import { announceToEarlier } from './step.ts';
 
@@ -25,7 +24,7 @@ const settledQueue = async (submission: StoredSubmission, order: Order): Promise
     const isEnding = staying.length < jobs.length;
     const isMissing = jobs.length === 0 && validOf(await submission.tickets.read()).length > 0;
     if (waitedMs >= (isEnding ? ENDING_MS : isMissing ? MISSING_MS : 0)) return staying;
-    if (waitedMs === 0 && isEnding) sayer(order)('waiting for the batch jobs that are ending');
+    if (waitedMs === 0 && isEnding) order.say('waiting for the batch jobs that are ending');
     await sleep(ASK_AGAIN_MS);
   }
 };
@@ -63,12 +62,12 @@ export const askForNodes = async (
   const { submitted, cancelled, count, trouble } = await reconcile(submission, demand);
   await forgetQueue(submission);
   if (submission.isClosed) return submitted;
-  if (cancelled > 0) sayer(order)(`${plural(cancelled, 'waiting batch job')} cancelled`);
+  if (cancelled > 0) order.say(`${plural(cancelled, 'waiting batch job')} cancelled`);
   if (trouble === null) return submitted;
   if (count === 0) throw trouble;
   const part =
     count < nodes ? `the job goes on with ${count} of ${nodes} nodes` : 'the queue is not known';
-  warn(`warning: ${part}: ${trouble.message}; the same line asks again`);
+  order.warn(`warning: ${part}: ${trouble.message}; the same line asks again`);
   return submitted;
 };
 
@@ -101,15 +100,18 @@ export const changeNodes = async (
   const { nodes, jobs, settings } = order;
   const before = await submission.wanted();
   if (before === null) return addMissing(submission, { nodes, options: jobs.options });
-  if (order.step !== null) await announceToEarlier(order.step, submission.directory);
+  if (order.step !== null) await announceToEarlier(order.step, submission.directory, order.warn);
   const hasOtherOptions = optionsDigest(before.options) !== optionsDigest(jobs.options);
   if (hasOtherOptions) await tryOptions(submission, order, 'the batch jobs keep their options');
-  storeEnvironment(submission.directory.hostPath(submission.path('environment')));
+  storeEnvironment(
+    submission.directory.hostPath(submission.path('environment')),
+    order.environment,
+  );
   if (hasOtherOptions || before.nodes !== nodes)
     await submission.want({ nodes, options: jobs.options });
   const ids = await askForNodes(submission, order, {});
   const { running } = await allocationsOf(submission, 0);
-  const say = sayer(order);
+  const { say } = order;
   if (running > nodes)
     say(`${plural(running - nodes, 'node')} will leave after the running commands`);
   if (hasOtherOptions && running > 0)

@@ -7,7 +7,7 @@ import { batchScript } from '../../allocations/script.ts';
 import { referenceTo, type CheckedInput } from '../../allocations/stored-inputs.ts';
 import { chosenSystem } from '../../allocations/systems/known.ts';
 import { ALLOCATION_LOGS, SUBMISSION_FILES } from '../../allocations/submission.ts';
-import { workingDirectory } from '../../fs/process/raw-bytes.ts';
+import { exactEnvironment, workingDirectory } from '../../fs/process/raw-bytes.ts';
 import { isCoordination } from '../../job/locate.ts';
 import { FlockstepError } from '../../records/errors.ts';
 import { beginOfSources } from '../../records/items/combinations.ts';
@@ -15,7 +15,6 @@ import { layout } from '../../records/layout.ts';
 import { JOB_FLAGS, LEAVE_IDLE_SECONDS_DEFAULT, type FlagName } from '../flags/flags.ts';
 import type { Parsed } from '../flags/parse.ts';
 import { withExploration } from '../run/explore.ts';
-import { printMessage } from '../output.ts';
 import { itemNeedsOf, noticeOfMemoryFlag } from '../run/item-needs.ts';
 import { requestedOutput } from '../run/outputs.ts';
 import { settingsOf, sourcesOfItems, type Settings } from '../run/settings.ts';
@@ -31,7 +30,20 @@ const LIST_FLAGS: ReadonlySet<FlagName> = new Set(['input', 'each-line', 'table'
 /** The login node can check the columns of the items' needs, but not whether they fit a node. */
 const ANY_HOST = { processors: Infinity, memory: Infinity, devices: Infinity, masters: 1 };
 
-export interface Order {
+/** The command line, or a program that uses the library. */
+export interface Submitter {
+  /** Gets each line for people. */
+  readonly warn: (text: string) => void;
+  /** Replaces the standard input of this process. */
+  readonly standardInput?: Buffer;
+}
+
+export interface Order extends Pick<Submitter, 'warn'> {
+  /** As `warn`, but silent with `--quiet`. */
+  readonly say: Submitter['warn'];
+  /** The working directory and the variables at the time of the call. A program may change its own. */
+  readonly directory: string;
+  readonly environment: NodeJS.ProcessEnv;
   /** As each master will have them, except for what depends on its host. */
   readonly settings: Settings;
   /** Null unless the job reads the results of others. */
@@ -73,13 +85,7 @@ const commandOf = ({ master, combinations }: Settings): string[] => {
   return [...master.command, ...sources];
 };
 
-/** Throws E_USAGE. */
-export const orderOf = async (parsed: Parsed): Promise<Order> => {
-  const { values } = parsed;
-  if (values['fail-fast'] === true)
-    throw new FlockstepError('E_USAGE', '--fail-fast does not fit submit, whose nodes come and go');
-  requestedOutput({ ...values, json: false }, false);
-  const directory = workingDirectory();
+const settingsOfNode = (parsed: Parsed, directory: string): Promise<Settings> => {
   const host = {
     directory,
     processors: 1,
@@ -87,22 +93,36 @@ export const orderOf = async (parsed: Parsed): Promise<Order> => {
     variables: Object.keys(process.env),
     holdsJob: isCoordination,
   };
-  const joining = { ...parsed, values: { ...values, join: true } };
-  const explored = await withExploration(
-    settingsOf(joining, { kind: 'none', run: null }, host),
-    parsed,
-  );
-  const bareMemory = explored.quiet ? null : noticeOfMemoryFlag(parsed);
-  if (bareMemory !== null) await printMessage(`flockstep: ${bareMemory}\n`);
+  const joining = { ...parsed, values: { ...parsed.values, join: true } };
+  return withExploration(settingsOf(joining, { kind: 'none', run: null }, host), parsed);
+};
+
+/** Throws E_USAGE. */
+export const orderOf = async (
+  parsed: Parsed,
+  { warn, standardInput }: Submitter,
+): Promise<Order> => {
+  const { values } = parsed;
+  if (values['fail-fast'] === true)
+    throw new FlockstepError('E_USAGE', '--fail-fast does not fit submit, whose nodes come and go');
+  requestedOutput({ ...values, json: false }, false);
+  const directory = workingDirectory();
+  const environment = { ...exactEnvironment(), PWD: directory };
+  const explored = await settingsOfNode(parsed, directory);
+  const say = explored.quiet ? () => undefined : warn;
+  const bareMemory = noticeOfMemoryFlag(parsed);
+  if (bareMemory !== null) say(bareMemory);
   const needs = itemNeedsOf(values, ANY_HOST, { allProcessors: Infinity, siblings: 1 });
   const { settings, inputs } = await readLists(
     { ...explored, master: { ...explored.master, ...(needs && { needs }) } },
     sourcesOfItems(parsed).inputs,
+    standardInput,
   );
   const { nodes = 1, 'max-replacements': replacementsMax = 0 } = values;
   const logs = join(settings.output, ALLOCATION_LOGS);
   const system = chosenSystem(values['batch-system']);
   const plan = await planOf(system, { settings, values, logs });
+  if (plan.notice !== undefined) say(plan.notice);
   const jobs = {
     name: drawName(plan.name ?? basename(settings.output), settings.dir),
     user: process.getuid?.() ?? 0,
@@ -117,6 +137,10 @@ export const orderOf = async (parsed: Parsed): Promise<Order> => {
       .update(lists)
       .digest('hex');
   return {
+    warn,
+    say,
+    directory,
+    environment,
     settings,
     step: await stepOf(settings, settings.master),
     identity: randomBytes(16).toString('hex'),
@@ -143,7 +167,7 @@ export const scriptOf = (order: Order, submission: number): string => {
     }),
     identity: order.identity,
     replacementsMax: order.replacementsMax,
-    directory: workingDirectory(),
+    directory: order.directory,
     program: SELF,
     options: [
       ...order.options,

@@ -11,7 +11,6 @@ import { FlockstepError, isFlockstepError, refuseUsage } from '../../records/err
 import { NO_RESOURCES, RESOURCES, raisedNeeds, type Resources } from '../../records/items/needs.ts';
 import type { FlagValues } from '../flags/flags.ts';
 import { plainValue, plainValues } from '../../api/options/values.ts';
-import { hostOptions } from '../run/run.ts';
 import type { Settings } from '../run/settings.ts';
 
 /** The master and its workers count against the memory limit of the batch job too. */
@@ -30,7 +29,7 @@ const amountsInColumns = async (settings: Settings): Promise<Amounts> => {
     return { largest: NO_RESOURCES, mean: NO_RESOURCES, items: Infinity };
   const [largest, mean] = [{ ...NO_RESOURCES }, { ...NO_RESOURCES }];
   let items = 0;
-  await previewHost(hostOptions(settings, silentLog), settings.master, 0, (parameters) => {
+  await previewHost({ ...settings, log: silentLog }, settings.master, 0, (parameters) => {
     const found = needs.of(parameters);
     if ('refusal' in found) return;
     items += 1;

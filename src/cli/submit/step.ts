@@ -12,7 +12,6 @@ import { goesOn, readActivity } from '../../steps/activity.ts';
 import { groupValueOf } from '../../steps/items.ts';
 import { problemsBefore } from '../../steps/problems.ts';
 import { recordOf, type Step } from '../../steps/step.ts';
-import { warn } from './messages.ts';
 
 /** A `submit` with nothing to run starts no master, so a removed input is still current in its ledger. */
 export const listEarlierInputs = async (
@@ -49,17 +48,22 @@ export const storeSubmittedStep = async (
   step: Step,
   directory: RealDirectory,
   number: number,
+  warn: (text: string) => void,
 ): Promise<void> => {
   await storeStep(
     directory,
     `${layout.submission(number)}/${SUBMISSION_FILES.step}`,
     recordOf(step, directory),
   );
-  await announceToEarlier(step, directory);
+  await announceToEarlier(step, directory, warn);
 };
 
 /** A repeated line does this again, because an earlier job may have been made anew. */
-export const announceToEarlier = async (step: Step, directory: RealDirectory): Promise<void> => {
+export const announceToEarlier = async (
+  step: Step,
+  directory: RealDirectory,
+  warn: (text: string) => void,
+): Promise<void> => {
   for (const earlier of step.from)
     await announceStep(earlier.directory, directory).catch((error: unknown) =>
       warn(

@@ -1,6 +1,8 @@
 /**
  * `submit`: queues one batch job for each node, and returns. If the last submission is still in the
  * queue, a line for the same work changes its nodes, and a line for other work is refused.
+ *
+ * The command and the library both call `submitOrder`, so nothing here prints or changes the process.
  */
 import { storeEnvironment } from '../../allocations/environment.ts';
 import { areOfOneDirectory } from '../../allocations/names.ts';
@@ -9,6 +11,7 @@ import { reconcile } from '../../allocations/reconcile.ts';
 import { stoppedEnd } from '../../allocations/stop.ts';
 import { STORED_INPUT_BYTES_MAX } from '../../allocations/stored-inputs.ts';
 import { nextSubmissionNumber, StoredSubmission } from '../../allocations/submission.ts';
+import type { RealDirectory } from '../../fs/directory.ts';
 import { makeDirectoriesDurable } from '../../fs/durable.ts';
 import { linkJobDirectories } from '../../fs/job-links.ts';
 import { isCoordination, OUTPUT_DEFAULT } from '../../job/locate.ts';
@@ -22,23 +25,19 @@ import {
 import { latestView } from '../../members/stored-view.ts';
 import { readLogEnd } from '../../steering/log.ts';
 import { stuckText } from '../../text/allocations.ts';
-import type { Parsed } from '../flags/parse.ts';
-import { printData, printJson } from '../output.ts';
 import { checkOrder, storeChecked, type Checked } from './check.ts';
-import { sayer, warn } from './messages.ts';
 import { askForNodes, changeNodes, goesOn, isOnSameCluster, tryOptions } from './nodes.ts';
-import { orderOf, scriptOf, type Order } from './order.ts';
+import { scriptOf, type Order } from './order.ts';
 import { isUpToDate, listEarlierInputs, storeSubmittedStep } from './step.ts';
 import { startLaterSteps } from '../../allocations/later-steps.ts';
 
 const IDS_SHOWN = 8;
-const SCHEMA = 'flockstep-submit-v1';
 
 /** The requests for a job that no master has begun belong to its submission. */
-const warnOfDropped = async (last: StoredSubmission): Promise<void> => {
+const warnOfDropped = async (last: StoredSubmission, order: Order): Promise<void> => {
   if ((await latestView(last)) !== null) return;
   if ((await readLogEnd(last, last.firstEpoch)).state.lastOnItems > 0)
-    warn(
+    order.warn(
       'warning: this line begins another job, so what you have added or cancelled before no longer applies',
     );
 };
@@ -64,7 +63,7 @@ const createSubmission = async (
   // The same line continues a job that no master has begun, so the requests stored for it still count.
   const isUnbegun =
     last?.record.work === work && last.record.view === 0 && last.foundedViews.length === 0;
-  if (last !== null && !isUnbegun) await warnOfDropped(last);
+  if (last !== null && !isUnbegun) await warnOfDropped(last, order);
   const job = isUnbegun ? { epoch: last.firstEpoch } : {};
   const fields = {
     number,
@@ -76,7 +75,7 @@ const createSubmission = async (
     replacementsMax,
     ...job,
   };
-  if (order.step !== null) await storeSubmittedStep(order.step, directory, number);
+  if (order.step !== null) await storeSubmittedStep(order.step, directory, number, order.warn);
   const stored = await storeChecked(directory, number, order, checked);
   const submission = await StoredSubmission.create(directory, { ...fields, ...stored });
   if (submission === null) throw crossed(order);
@@ -86,7 +85,7 @@ const createSubmission = async (
     Buffer.from(scriptOf(order, number)),
     options,
   );
-  storeEnvironment(directory.hostPath(submission.path('environment')));
+  storeEnvironment(directory.hostPath(submission.path('environment')), order.environment);
   return submission;
 };
 
@@ -103,7 +102,7 @@ interface Submitted {
 
 /** Batch jobs whose directory was removed do nothing, but they keep their place in the queue. */
 const warnOfOlder = async (
-  { system, jobs, settings }: Order,
+  { system, jobs, settings, warn }: Order,
   own: readonly string[],
 ): Promise<void> => {
   const all = await system.queueOfUser(jobs).catch(() => []);
@@ -122,9 +121,9 @@ const submitAnew = async (
   last: StoredSubmission | null,
   expectsItems: boolean,
 ): Promise<Submitted> => {
-  const checked = await checkOrder(order, { say: sayer(order), warn });
+  const checked = await checkOrder(order);
   const submission = await createSubmission(order, checked, last);
-  if (!expectsItems) sayer(order)(itemsText(checked));
+  if (!expectsItems) order.say(itemsText(checked));
   await warnOfOlder(order, last === null ? [] : [last.record.name]);
   try {
     // The masters of a stopped job admit nobody while their commands finish.
@@ -153,48 +152,52 @@ const submitAnew = async (
   if (!checked.isSameSelection) await submission.markUnlisted();
   const exitCode = checked.failed + checked.refused > 0 ? 1 : 0;
   await submission.end({ batchJob: '', exitCode, code: '', text: 'nothing was left to run' });
-  sayer(order)('nothing is submitted');
+  order.say('nothing is submitted');
   return { submission, ids: [] };
 };
 
 const report = async (order: Order, { submission, ids }: Submitted): Promise<void> => {
-  const { json, outputAsTyped } = order.settings;
+  const { outputAsTyped } = order.settings;
   const { name } = submission.record;
-  const say = sayer(order);
+  const { say } = order;
   const shown = ids.length > IDS_SHOWN ? `${ids[0]} to ${ids.at(-1)}` : ids.join(', ');
   if (ids.length > 0) say(`submitted ${plural(ids.length, 'batch job')} as ${name}: ${shown}`);
   if (!submission.isClosed && (await submission.isPaused()))
-    warn('the job is paused: it asks for no node until `flockstep resume`');
+    order.warn('the job is paused: it asks for no node until `flockstep resume`');
   else if (!submission.isClosed) {
     const allocations = await allocationsOf(submission, 0);
-    if (stuckText(allocations) !== '') warn(`warning: ${stuckText(allocations)}`);
+    if (stuckText(allocations) !== '') order.warn(`warning: ${stuckText(allocations)}`);
     const place = outputAsTyped === OUTPUT_DEFAULT ? [] : [outputAsTyped];
     say(`\`${shellWords(['flockstep', 'wait', ...place])}\` follows the job`);
   }
-  if (json) await printJson({ schema: SCHEMA, name, submitted: ids });
+};
+
+const existingDirectory = ({ settings: { dir } }: Order): RealDirectory | null =>
+  isCoordination(dir) ? openCoordinationForReading(dir) : null;
+
+/** What `--dry-run` shows. */
+export const previewOrder = async (
+  order: Order,
+): Promise<{ script: string; summary: string; refused: number }> => {
+  const directory = existingDirectory(order);
+  const checked = await checkOrder(order);
+  const script = scriptOf(order, directory === null ? 1 : nextSubmissionNumber(directory));
+  return { script, summary: itemsText(checked), refused: checked.refused };
 };
 
 /** With `expectsItems`, the caller adds the items afterwards, so nodes are needed without any. */
-export const submit = async (parsed: Parsed, { expectsItems = false } = {}): Promise<number> => {
-  const order = await orderOf(parsed);
-  if (order.plan.notice !== undefined) sayer(order)(order.plan.notice);
-  const { dir } = order.settings;
-  const directory = isCoordination(dir) ? openCoordinationForReading(dir) : null;
-  if (parsed.values['dry-run'] === true) {
-    const checked = await checkOrder(order, { say: sayer(order), warn });
-    const script = scriptOf(order, directory === null ? 1 : nextSubmissionNumber(directory));
-    const record = { schema: SCHEMA, name: order.jobs.name, submitted: [], script };
-    await (order.settings.json ? printJson(record) : printData(script));
-    sayer(order)(`${itemsText(checked)}; nothing was submitted`);
-    return checked.refused > 0 ? 1 : 0;
-  }
-  if (order.step !== null) await listEarlierInputs(order.step, sayer(order));
+export const submitOrder = async (
+  order: Order,
+  { expectsItems = false } = {},
+): Promise<Submitted> => {
+  const directory = existingDirectory(order);
+  if (order.step !== null) await listEarlierInputs(order.step, order.say);
   const last = directory === null ? null : await StoredSubmission.open(directory);
   const submitted =
     last !== null && (await goesOn(last, order))
       ? { submission: last, ids: await changeNodes(last, order) }
       : await submitAnew(order, last, expectsItems);
-  for (const line of await startLaterSteps(submitted.submission.directory)) sayer(order)(line);
+  for (const line of await startLaterSteps(submitted.submission.directory)) order.say(line);
   await report(order, submitted);
-  return 0;
+  return submitted;
 };

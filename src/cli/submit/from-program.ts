@@ -1,27 +1,27 @@
 /**
  * `submit` for programs. A submission stores a command line, which its batch jobs run and a later
- * `flockstep submit` is compared with. So this runs that command, and every option means the same.
+ * `flockstep submit` is compared with. So the options become such a line, and all mean the same.
  */
 import { resolve } from 'node:path';
-import { fileURLToPath } from 'node:url';
-import { Child } from '../../fs/process/child.ts';
 import {
-  FlockstepError,
-  knownCode,
-  messageOf,
-  refuseUsage,
-  remedyOf,
-} from '../../records/errors.ts';
-import { forEachLine } from '../../words/lines.ts';
-import { checkOptionNames, INPUT_OPTIONS, sourcesOf, type GivenSources } from './inputs.ts';
-import { OPEN_OPTIONS, openJob } from './open.ts';
-import type { Job, SubmitOptions } from './types.ts';
+  checkOptionNames,
+  INPUT_OPTIONS,
+  sourcesOf,
+  type GivenSources,
+} from '../../api/job/inputs.ts';
+import { OPEN_OPTIONS, openJob } from '../../api/job/open.ts';
+import type { Job, SubmitOptions } from '../../api/job/types.ts';
+import { exactEnvironment } from '../../fs/process/raw-bytes.ts';
+import { FlockstepError, isFlockstepError, messageOf, refuseUsage } from '../../records/errors.ts';
+import { printable } from '../../words/words.ts';
+import { parse, type Parsed } from '../flags/parse.ts';
+import { unusedOptions } from '../flags/unused.ts';
+import { orderOf } from './order.ts';
+import { submitOrder } from './submit.ts';
 
-const MAIN = fileURLToPath(new URL('../../cli/main.js', import.meta.url));
 const OPTIONS = ['command', 'output', 'nodes', 'time', 'flags', ...INPUT_OPTIONS, ...OPEN_OPTIONS];
 /** With one of these, nothing would be submitted, or not to the job that is opened. */
 const UNFIT_FLAG = /^(-h|--(dry-run|help|output|dir)?)(=|$)/;
-const ERROR_LINE = /^(.*) \[(E_[A-Z_]+)\]$/;
 
 const argumentsOf = (options: SubmitOptions, { paths, values }: GivenSources): string[] => {
   const { command, output, dir, nodes, time, include, exclude, flags = [] } = options;
@@ -55,36 +55,30 @@ const argumentsOf = (options: SubmitOptions, { paths, values }: GivenSources): s
   return words;
 };
 
-/** The error that the command has printed. `otherwise` says how it has ended. */
-const errorIn = (lines: readonly string[], otherwise: string): FlockstepError => {
-  const [, text, printed] =
-    ERROR_LINE.exec(lines.findLast((line) => ERROR_LINE.test(line)) ?? '') ?? [];
-  if (text === undefined || printed === undefined)
-    return new FlockstepError('E_OUTCOME_UNKNOWN', `flockstep submit has ended with ${otherwise}`);
-  const code = knownCode(printed);
-  return new FlockstepError(code, text.replace(`. ${remedyOf(code, 'submit')}`, ''));
+const parsedOf = (words: readonly string[]): Parsed => {
+  const result = parse(['submit', ...words], exactEnvironment());
+  if (result.kind !== 'command') return refuseUsage('flags must not have --help');
+  if (result.parsed.values['dry-run'] === true)
+    refuseUsage('FLOCKSTEP_DRY_RUN is set, so nothing is submitted');
+  return result.parsed;
 };
 
 /** Queues the batch jobs, and resolves without waiting for them. The same call again resumes the job. */
 export const submit = async (options: SubmitOptions): Promise<Job> => {
   checkOptionNames(options, OPTIONS);
   const sources = sourcesOf(options);
-  const words = argumentsOf(options, sources);
+  const parsed = parsedOf(argumentsOf(options, sources));
   const output = resolve(options.output);
-  const child = Child.node([MAIN, 'submit', ...words], { stdio: ['pipe', 'ignore', 'pipe'] });
-  const lines: string[] = [];
-  child.process.stderr?.on(
-    'data',
-    forEachLine((line) => lines.push(line.replace(/^flockstep: /, ''))),
-  );
-  child.process.stdin?.end(sources.list);
-  const { status, signal, startError } = await child.ended;
-  for (const line of lines) if (status === 0 || !ERROR_LINE.test(line)) options.onMessage?.(line);
-  if (startError !== null)
-    throw new FlockstepError(
-      'E_CONTROL',
-      `flockstep submit did not start: ${messageOf(startError)}`,
-    );
-  if (status !== 0) throw errorIn(lines, signal ?? `status ${status}`);
+  const lines = unusedOptions(parsed).map((text) => `warning: ${text}`);
+  const warn = (text: string): void => void lines.push(text);
+  try {
+    await submitOrder(await orderOf(parsed, { warn, standardInput: sources.list }));
+  } catch (cause) {
+    if (isFlockstepError(cause)) throw cause;
+    throw new FlockstepError('E_INVARIANT', `unexpected: ${messageOf(cause)}`, { cause });
+  } finally {
+    // A listener that throws must not leave a submission half made.
+    for (const line of lines) options.onMessage?.(printable(line));
+  }
   return openJob(output, Object.fromEntries(OPEN_OPTIONS.map((name) => [name, options[name]])));
 };
