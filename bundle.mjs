@@ -166,6 +166,7 @@ const makeLibrary = async (validators) => {
     entryPoints: Object.entries(LIBRARY).map(([out, name]) => ({ in: join(compiled, name), out })),
     outdir: library,
     splitting: true,
+    minifySyntax: true,
     plugins: [
       { name: 'library', setup: (building) => loadModules(building, library, { validators }) },
     ],
