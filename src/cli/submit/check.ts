@@ -87,7 +87,10 @@ export const checkOrder = async ({
   const isSameSelection = job?.isSameSelection ?? false;
   const common = { items, refused: refused.length, found, awaited, isSameSelection };
   if (job === undefined) return { ...common, open: items, failed: 0 };
-  for (const change of job.changes) say(eventLine({ kind: 'command-changed', ...change }) ?? '');
+  for (const change of job.changes) {
+    const tell = (change.edited ?? []).length > 0 ? warn : say;
+    tell(eventLine({ kind: 'command-changed', ...change }) ?? '');
+  }
   const { pending, leased, committing, failed } = job.counts;
   return { ...common, open: pending + leased + committing, failed };
 };
