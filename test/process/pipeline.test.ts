@@ -91,7 +91,10 @@ test('a failure two steps before blocks only its group, until the step between h
   await shell.expect(1, 'run --from b --group-by who --output c --allow-failed', merging);
   shell.remove('bob2');
   const stalled = await pollStalledRun(shell, first);
-  assert.ok(!stalled.hasEnded || stalled.news.size === 4, 'the old results are taken for final');
+  assert.ok(
+    !stalled.hasEnded || stalled.activity?.state?.items.failed === 0,
+    'the old results are taken for final',
+  );
   assert.match(
     (await shell.expect(75, 'wait c')).stderr,
     /more may come.*b has not read the latest run of a/s,

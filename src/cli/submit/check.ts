@@ -49,7 +49,7 @@ const factsOf = ({ input, nullSeparated, copies }: Settings, { items, job }: Run
   };
 };
 
-/** Throws what a master would. `warn` gets the refused inputs, and `say` the other remarks. */
+/** Throws what a master would. `warn` gets refused inputs and changed files, and `say` the other remarks. */
 export const checkOrder = async ({
   settings,
   step,
