@@ -215,6 +215,7 @@ test('TERM while masters gather ends them at once, those beside too', async (t) 
   const areMeeting = (): boolean =>
     readdirSync(directoryOf(ground)).includes('registers') &&
     readdirSync(registers).filter((name) => {
+      if (!name.endsWith('.json')) return false;
       const text = readFileSync(join(registers, name), 'utf8');
       return /"seen":\["/.test(text);
     }).length === 2;
