@@ -9,6 +9,7 @@ import { test, type TestContext } from 'node:test';
 import { isReport, type Report } from '../../src/records/generated/report.ts';
 import { missingSlurm, SlurmCluster } from './slurm-cluster.ts';
 import { publishedResults, repository } from './targets/support.ts';
+import { untilListed } from '../support/listed.ts';
 import { waitUntil } from '../support/wait.ts';
 
 const skip = missingSlurm();
@@ -153,6 +154,7 @@ test(
     writeFileSync(deaf, [...lines, 'while :; do sleep 1; done', ''].join('\n'), { mode: 0o755 });
     const job = await cluster.submit(oneJob([join(cluster.root, 'in'), output, deaf]));
     await waitUntil(() => site.witnessed().length >= NODES, 'commands to begin');
+    await untilListed(output);
     assert.equal((await cluster.command('scancel', [job])).status, 0);
     await cluster.untilEmpty();
     const report = site.report(`report-${job}.json`);

@@ -4,7 +4,7 @@ import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { flockstep, waitUntil, type Running } from '../../process/cli-helpers.ts';
-import { isListed } from './sequence.ts';
+import { isListed } from '../listed.ts';
 import { inputOf } from './solver.ts';
 import type { Invocation, Observation, Product, Row } from './terms.ts';
 import { isRunning, signalEach, withDescendants } from '../processes.ts';

@@ -31,7 +31,7 @@ import { commandExpander } from '../../../src/command/expansion.ts';
 import { noResult } from '../../../src/work/attempt.ts';
 import type { MasterOutcome } from '../../../src/members/events.ts';
 import { programsOf } from '../../../src/workers/command/programs.ts';
-import { isListed } from './sequence.ts';
+import { isListed } from '../listed.ts';
 import { fails, inputOf, leftBy, versionIn } from './solver.ts';
 import type { Invocation, Observation, Product } from './terms.ts';
 

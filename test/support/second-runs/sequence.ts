@@ -5,7 +5,7 @@
  * Not covered: an interruption before all inputs are listed, `--watch`, and masters with different inputs.
  */
 import assert from 'node:assert/strict';
-import { existsSync, mkdtempSync, readdirSync, realpathSync } from 'node:fs';
+import { existsSync, mkdtempSync, realpathSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Model } from './model.ts';
@@ -23,15 +23,6 @@ export interface Tally {
 }
 
 export const emptyTally = (): Tally => ({ runs: 0, commands: 0, stops: 0, kills: 0 });
-
-/** Whether the latest selection of the job is whole. An interruption waits for that. */
-export const isListed = (output: string): boolean => {
-  const epochs = join(output, '.flockstep', 'epochs');
-  const names = readdirSync(epochs).flatMap((epoch) =>
-    readdirSync(join(epochs, epoch, 'selections')),
-  );
-  return names.includes(`${Math.max(...names.map((name) => Number.parseInt(name, 10)))}.listed`);
-};
 
 const sorted = (forecast: Forecast): Forecast => ({ ...forecast, due: forecast.due.toSorted() });
 

@@ -1,0 +1,19 @@
+import { readdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { waitUntil } from './wait.ts';
+
+/** Whether the latest selection of the job is whole. */
+export const isListed = (output: string): boolean => {
+  const epochs = join(output, '.flockstep', 'epochs');
+  const names = readdirSync(epochs).flatMap((epoch) =>
+    readdirSync(join(epochs, epoch, 'selections')),
+  );
+  return names.includes(`${Math.max(...names.map((name) => Number.parseInt(name, 10)))}.listed`);
+};
+
+/**
+ * Commands begin while masters still list the inputs, and a stop ends the listing. A test that counts
+ * the items of a running or stopped job calls this after the first command has begun.
+ */
+export const untilListed = (output: string): Promise<void> =>
+  waitUntil(() => isListed(output), 'all inputs to be listed');
