@@ -66,6 +66,8 @@ if (files.length === 0) {
 const given = (name) => options.some((option) => option.startsWith(`--${name}`));
 
 let isInterrupted = false;
+/** The failing tests of the side lanes, repeated at the end because a long log is read from there. */
+const failures = [];
 
 /** Resolves to the exit status. Only the main lane prints as it goes, so that reports do not mix. */
 const runLane = async (lane, chosen) => {
@@ -100,6 +102,8 @@ const runLane = async (lane, chosen) => {
     isMain ? '' : text(runner.stdout),
   ]);
   process.stdout.write(report);
+  const start = report.lastIndexOf('✖ failing tests:');
+  if (start >= 0) failures.push(report.slice(start));
   return code ?? 1;
 };
 
@@ -112,6 +116,7 @@ const codes = [
   await runLane('alone', filesOf('alone')),
   ...(await Promise.all(together.map((lane) => runLane(lane, filesOf(lane))))),
 ];
+process.stdout.write(failures.join('\n'));
 for (const [index, lane] of lanes.entries())
   if (hasLanes && codes[index] !== 0) console.error(`test/run.mjs: the ${lane} lane has failed`);
 process.exitCode = Math.max(...codes);
