@@ -18,8 +18,9 @@
  * USR1 is a warning if Grid Engine has sent it at s_rt. Otherwise it is ignored, because Grid Engine
  * also sends it before it merely suspends a job.
  */
+import { setTimeout as sleep } from 'node:timers/promises';
 import { isGridEngineTimeUp, isPastSoftLimit } from '../allocations/systems/grid-engine-own-job.ts';
-import { isSlurmWarning } from '../allocations/systems/slurm-own-job.ts';
+import { isInSlurmStep, isSlurmWarning } from '../allocations/systems/slurm-own-job.ts';
 import { isPbsEnding } from '../allocations/systems/pbs-own-job.ts';
 import { TimeUp } from '../master/deadline.ts';
 import { listen, sinceContinuedMs, takeHeldSignals, type StopSignal } from './signals.ts';
@@ -29,6 +30,11 @@ const WARNINGS: ReadonlySet<StopSignal> = new Set(['SIGUSR1', 'SIGUSR2', 'SIGXCP
 const PARENT_POLL_MS = 1000;
 /** A TERM this soon after a CONT comes from Slurm. */
 const CONT_TO_TERM_MS = 5_000;
+/**
+ * Linux delivers pending signals by their numbers, so a process that has not run between Slurm's CONT
+ * and TERM gets TERM first. Its CONT follows within this time.
+ */
+const TERM_TO_CONT_MS = 250;
 /** The delay of the second request. Commands that end within it need not run again. */
 const SECOND_REQUEST_MS = 10_000;
 
@@ -46,7 +52,11 @@ export const onStopSignals = (onSignal: (signal: StopSignal) => void): (() => vo
   let isFirst = true;
   let secondRequest: NodeJS.Timeout | undefined;
   const removed = new AbortController();
-  const endUnlessWarned = async (): Promise<void> => {
+  const endIfSlurmDoes = async (): Promise<void> => {
+    const hasContinued = (): boolean => sinceContinuedMs() < CONT_TO_TERM_MS;
+    if (!hasContinued() && isInSlurmStep(process.env))
+      await sleep(TERM_TO_CONT_MS, undefined, { ref: false });
+    if (!hasContinued() || removed.signal.aborted) return;
     secondRequest = setTimeout(() => onSignal('SIGTERM'), SECOND_REQUEST_MS);
     if (await isSlurmWarning(process.env, removed.signal)) clearTimeout(secondRequest);
   };
@@ -57,9 +67,10 @@ export const onStopSignals = (onSignal: (signal: StopSignal) => void): (() => vo
   const handle = (signal: StopSignal): void => {
     if (signal === 'SIGUSR1' && !isPastSoftLimit(process.env)) return;
     if (!isFirst && WARNINGS.has(signal)) return;
-    const isFromSlurm = signal === 'SIGTERM' && sinceContinuedMs() < CONT_TO_TERM_MS;
-    if (isFirst && isFromSlurm) void endUnlessWarned();
-    else if (isFirst && signal === 'SIGTERM') void endIfPbsDoes();
+    if (isFirst && signal === 'SIGTERM') {
+      void endIfSlurmDoes();
+      void endIfPbsDoes();
+    }
     isFirst = false;
     onSignal(signal);
   };

@@ -46,11 +46,16 @@ const pathWith = (ground: Ground, name: string, text: string): string => {
   return `${bin}:${process.env['PATH']}`;
 };
 
-const signalledBySlurm = async (t: TestContext, state: string) => {
+const runningInSlurm = async (t: TestContext, state: string) => {
   const ground = makeGround(t, 2);
   const environment = { ...JOB, PATH: pathWith(ground, 'squeue', `echo 7 ${state}`) };
   const running = flockstep(t, runOf(ground, 1, [ground.patient]), { environment });
   await begun(ground, 1);
+  return { ground, running };
+};
+
+const signalledBySlurm = async (t: TestContext, state: string) => {
+  const { ground, running } = await runningInSlurm(t, state);
   running.child.kill('SIGCONT');
   await sleep(300);
   running.child.kill('SIGTERM');
@@ -108,6 +113,12 @@ describe('signals', { concurrency: 3 }, () => {
 
   it('a cancelled Slurm job ends its commands by itself', async (t) => {
     const { running } = await signalledBySlurm(t, 'COMPLETING');
+    assert.deepEqual(await outcomeOf(running), [75, 0, 0]);
+  });
+
+  it('it does so too if CONT and TERM were pending together, which delivers TERM first', async (t) => {
+    const { running } = await runningInSlurm(t, 'COMPLETING');
+    for (const signal of ['SIGSTOP', 'SIGTERM', 'SIGCONT'] as const) running.child.kill(signal);
     assert.deepEqual(await outcomeOf(running), [75, 0, 0]);
   });
 

@@ -93,6 +93,10 @@ const askAboutOwnJob = (environment: Environment, signal: AbortSignal): Promise<
     execFile('squeue', words, { ...options, signal }, (_error, answer) => resolve(answer));
   });
 
+/** slurmstepd sets this variable (task.c). It does not signal a process that it has not started. */
+export const isInSlurmStep = (environment: Environment): boolean =>
+  environment['SLURMD_NODENAME'] !== undefined;
+
 /**
  * Tells Slurm's early warning from the end of the job. Both are CONT followed by TERM
  * (send_job_warn_signal in slurmctld/job_mgr.c; KillWait in slurm.conf(5)), so only the job's state
@@ -105,8 +109,7 @@ export const isSlurmWarning = async (
   signal: AbortSignal,
 ): Promise<boolean> => {
   const leftMs = 1000 * Number(environment['SLURM_JOB_END_TIME']) - Date.now();
-  // slurmstepd sets this variable (task.c). It does not signal a process that it has not started.
-  const isInStep = environment['SLURMD_NODENAME'] !== undefined;
+  const isInStep = isInSlurmStep(environment);
   const answer = isInStep ? await askAboutOwnJob(environment, signal).catch(() => '') : '';
   const { state } = ownJobIn(answer, environment);
   if (state !== undefined) return RUNNING_STATES.has(state);
