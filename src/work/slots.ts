@@ -5,8 +5,10 @@
 import { invariant } from '../records/assert.ts';
 import type { WorkerPool } from '../ports/workers.ts';
 
-/** The expected duration of the commands that may wait at one worker. */
-const WORKER_QUEUE_MS = 25;
+/** Only commands that are quicker than this wait at a worker. */
+const QUICK_COMMAND_MS = 25;
+/** Their expected duration at one worker. Master and worker wake each other once or twice in it. */
+const WORKER_QUEUE_MS = 100;
 const SLOTS_MAX = 16;
 
 export interface SlotsContext {
@@ -106,7 +108,8 @@ export class Slots {
     const { pool, mayTakeAhead, masters } = this.context;
     // With one worker in the job, a returned assignment could be overtaken by a later one.
     if (!mayTakeAhead || (pool.size === 1 && masters() === 1)) return false;
-    return open < SLOTS_MAX && open * this.recentMs < WORKER_QUEUE_MS;
+    const isQuick = this.recentMs < QUICK_COMMAND_MS;
+    return isQuick && open < SLOTS_MAX && open * this.recentMs < WORKER_QUEUE_MS;
   }
 
   noteAssigned(worker: number): void {
@@ -123,7 +126,7 @@ export class Slots {
     invariant(open > 0, 'each result belongs to an open slot');
     this.open.set(worker, open - 1);
     // The pool returns an assignment that waits behind a slow command.
-    if (durationMs === null) this.recentMs = Math.max(this.recentMs, 4 * WORKER_QUEUE_MS);
+    if (durationMs === null) this.recentMs = Math.max(this.recentMs, 4 * QUICK_COMMAND_MS);
     else this.recentMs += (durationMs - this.recentMs) / 8;
     this.noteReady(worker);
     return true;

@@ -29,6 +29,7 @@ import { LogWriter } from './log-writer.ts';
 import {
   Outbox,
   answerToRefused,
+  monotonicMs,
   parseToHost,
   refusedResult,
   type FromHost,
@@ -78,7 +79,7 @@ const QUEUE_WAIT_MS_MAX = 50;
  * A worker with this many queued assignments delays its messages, because it needs no reply soon.
  */
 const DELAY_FROM_QUEUED = 3;
-const MESSAGE_DELAY_MS = 15;
+const MESSAGE_DELAY_MS = 50;
 /** An interpreter on a slow file system delays the first command by at most this time. */
 const STARTER_WAIT_MS_MAX = 1_000;
 /** How long the host waits for its commands to end after the final KILL. */
@@ -209,7 +210,7 @@ class Host {
   private handle(message: ToHost): void {
     switch (message.schema) {
       case 'flockstep-worker-assign-v1':
-        return this.assign(message);
+        return this.assignUnlessExpired(message);
       case 'flockstep-worker-stop-v1':
         return this.stop(message.worker, message.token);
       case 'flockstep-worker-kill-v1':
@@ -236,6 +237,14 @@ class Host {
     worker.stdout.close();
     worker.stderr.close();
     this.outbox.send({ schema: 'flockstep-worker-stop-ack-v1', worker: number, token });
+  }
+
+  private assignUnlessExpired(message: WorkerAssign): void {
+    const worker = this.workers[message.worker - 1];
+    const isExpired = monotonicMs() > (message.expiresAtMs ?? Infinity);
+    if (worker === undefined || !isExpired) return this.assign(message);
+    this.release(message);
+    this.ready(worker);
   }
 
   private assign(message: WorkerAssign): void {
@@ -306,17 +315,17 @@ class Host {
       mark,
       request: {
         argv: message.argv,
-        environment: { ...message.environment, ...markVariable(this.environment, mark) },
+        environment: Object.assign(message.environment, markVariable(this.environment, mark)),
         stdout: worker.stdout,
         stderr: worker.stderr,
       },
       timeoutMs: message.timeoutMs,
       memoryBytes: message.memoryBytes,
-      ...this.memoryWarnings.watchOf(message),
       killGraceMs: this.configuration.killGraceMs,
       leftoverWaitMs: this.configuration.leftoverWaitMs,
       onStart: (pid) => queueMicrotask(() => this.follow(worker, { item, token, pid })),
       onEnd: finish,
+      ...this.memoryWarnings.watchOf(message),
     });
     if (this.isSuspended) worker.run.suspend();
   }
@@ -324,10 +333,12 @@ class Host {
   private releaseQueue(worker: Worker): void {
     clearTimeout(worker.queueTimer);
     worker.queueTimer = undefined;
-    for (const { item, token } of worker.queue.splice(0)) {
-      const nothing = refusedResult({ worker: worker.number, item, token }, 'not begun');
-      this.outbox.send({ ...nothing, released: true, startError: null });
-    }
+    for (const message of worker.queue.splice(0)) this.release(message);
+  }
+
+  private release({ worker, item, token }: WorkerAssign): void {
+    const nothing = refusedResult({ worker, item, token }, 'not begun');
+    this.outbox.send({ ...nothing, released: true, startError: null });
   }
 
   private report(worker: Worker, message: FromHost): void {

@@ -86,6 +86,9 @@ const parse = <T>(line: string, kinds: Readonly<Record<string, Kind>>): Parsed<T
 export const parseToHost = (line: string): Parsed<ToHost> => parse<ToHost>(line, TO_HOST);
 export const parseFromHost = (line: string): Parsed<FromHost> => parse<FromHost>(line, FROM_HOST);
 
+/** The clock of `expiresAtMs`. On Linux this is CLOCK_MONOTONIC, which a master and its host share. */
+export const monotonicMs = (): number => Number(process.hrtime.bigint() / 1_000_000n);
+
 /** The result of an assignment whose command was never attempted. */
 export const refusedResult = (
   lease: { readonly worker: number; readonly item: string; readonly token: number },

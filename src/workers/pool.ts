@@ -4,6 +4,8 @@
  *
  * Guarantees:
  * - A result is delivered before the `ready` that follows it.
+ * - An assignment is sent before `assign` returns, or else expires after ASSIGNMENT_LIFE_MS. So a
+ *   master that hangs in a file call, possibly for longer than its leases live, starts nothing later.
  * - If the host dies, every process group that it reported and every process with its mark is
  *   killed before `died` is called.
  * - A message that does not match its schema is quarantined and counted. Unless it was an
@@ -36,7 +38,14 @@ import type { Child } from '../fs/process/child.ts';
 import type { HostConfiguration } from './host.ts';
 import { startHostProcess, type SpareHost } from './host-process.ts';
 import { startChecker } from './command/check.ts';
-import { Outbox, parseFromHost, refusedResult, type FromHost } from './messages.ts';
+import {
+  Outbox,
+  monotonicMs,
+  parseFromHost,
+  refusedResult,
+  type FromHost,
+  type WorkerAssign,
+} from './messages.ts';
 import { HostResources, type Equipment } from './host-resources.ts';
 import { MemoryKills } from './command/memory-kills.ts';
 import { killMarked, signalGroup } from './command/process-group.ts';
@@ -56,6 +65,8 @@ const KILLED_MS_MAX = 1000;
 const KILL_ANSWER_MS_MAX = 10_000;
 /** The longest interval between two checks of the shutdown deadline. */
 const POLL_MS_MAX = 50;
+/** Longer than a busy turn of the event loop, and shorter than a full queue may wait at its worker. */
+const ASSIGNMENT_LIFE_MS = 250;
 const TIMEOUT_MS_MAX = 2_147_483_647;
 
 export interface PoolOptions {
@@ -85,6 +96,20 @@ const DEFAULTS = {
   outputBytesMax: STREAM_BYTES_MAX_DEFAULT,
   onNotice: (_kind: string, _text: string): void => {},
 };
+
+const assignMessage = (worker: number, assignment: Assignment): WorkerAssign => ({
+  schema: 'flockstep-worker-assign-v1',
+  worker,
+  item: assignment.item,
+  token: assignment.token,
+  name: assignment.name ?? null,
+  argv: [...assignment.argv],
+  environment: assignment.environment,
+  timeoutMs: Math.min(Math.ceil(assignment.timeoutMs), TIMEOUT_MS_MAX),
+  ...(assignment.memoryBytes !== undefined && { memoryBytes: assignment.memoryBytes }),
+  ...(assignment.reservedBytes && { reservedBytes: assignment.reservedBytes }),
+  ...(assignment.spool && { spool: assignment.spool }),
+});
 
 export class HostedWorkerPool implements WorkerPool {
   readonly size: number;
@@ -199,23 +224,13 @@ export class HostedWorkerPool implements WorkerPool {
     // Deferred, because the caller may record the assignment only after this call.
     if (refusal !== '') return void setImmediate(() => this.refuse(worker, assignment, refusal));
     assigned.push(assignment);
-    const isAhead = !this.idle.delete(worker);
-    this.outbox?.send({
-      schema: 'flockstep-worker-assign-v1',
-      worker,
-      item: assignment.item,
-      token: assignment.token,
-      name: assignment.name ?? null,
-      argv: [...assignment.argv],
-      environment: { ...assignment.environment },
-      timeoutMs: Math.min(Math.ceil(assignment.timeoutMs), TIMEOUT_MS_MAX),
-      ...(assignment.memoryBytes === undefined ? {} : { memoryBytes: assignment.memoryBytes }),
-      ...(assignment.reservedBytes && { reservedBytes: assignment.reservedBytes }),
-      ...(assignment.spool === undefined ? {} : { spool: { ...assignment.spool } }),
-      ...(isAhead ? { isAhead } : {}),
-    });
-    // Sent before the master's next file call, which may hang for longer than the lease lives.
-    this.outbox?.flush();
+    const message = assignMessage(worker, assignment);
+    if (!this.idle.delete(worker)) message.isAhead = true;
+    // A worker that has a command can wait, so its assignments of one turn share a write.
+    const isBatched = assigned.length > 1;
+    if (isBatched) message.expiresAtMs = monotonicMs() + ASSIGNMENT_LIFE_MS;
+    this.outbox?.send(message);
+    if (!isBatched) this.outbox?.flush();
   }
 
   /** Fails an assignment that the host never sees, so the worker's state does not change. */

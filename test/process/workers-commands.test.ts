@@ -192,3 +192,23 @@ test('two hundred quick commands: READY, RESULT, READY for each worker', async (
   await waitUntil(() => lines() >= 600, 'start, output and end of each in the log');
   assert.equal(lines(), 600);
 });
+
+test('an assignment that its master sends only after a hang comes back unstarted', async (t) => {
+  const bench = await startPool(t);
+  const made = (token: number): string => join(bench.directory, `made-${token}`);
+  bench.idle.clear();
+  for (const token of [1001, 1002, 1003]) {
+    const argv = ['touch', made(token)];
+    bench.pool.assign(1, { item: itemId(token), token, argv, environment: {}, timeoutMs: 0 });
+  }
+  // Blocks the event loop, as a file call to a dead server does.
+  const hang = (ms: number) => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ms);
+  for (let tries = 0; tries < 600 && !existsSync(made(1001)); tries++) hang(100);
+  assert.ok(existsSync(made(1001)), 'an idle worker gets its assignment at once');
+  hang(500);
+  await waitUntil(() => bench.results.length === 3 && bench.idle.has(1), 'an idle worker');
+  const returned = bench.results.filter(({ released }) => released).map(({ token }) => token);
+  assert.deepEqual(returned, [1002, 1003]);
+  assert.deepEqual(returned.map(made).filter(existsSync), []);
+  assert.equal((await bench.run(['true'])).exitStatus, 0);
+});

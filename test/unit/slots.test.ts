@@ -25,8 +25,10 @@ const afterQuickCommands = (count: number, slots = slotsFor(QUEUING)): Slots => 
 
 test('a worker has one slot at first, and more while commands are quick', () => {
   assert.equal(assignAll(afterQuickCommands(0)), 1);
-  // The average has fallen to 5 ms, so five commands fill the 25 ms of a worker's queue.
-  const slots = afterQuickCommands(41);
+  // The average has fallen to 28 ms, which is not quick.
+  assert.equal(assignAll(afterQuickCommands(27)), 1);
+  // At 22 ms, five commands fill the 100 ms of a worker's queue.
+  const slots = afterQuickCommands(29);
   assert.equal(assignAll(slots), 5);
   slots.noteReady(2);
   assert.equal(assignAll(slots), 5);
