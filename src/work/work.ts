@@ -81,6 +81,7 @@ export class Work {
   private starting = 0;
   /** Starts, commits and releases that are in progress. */
   private readonly tasks = new Set<Promise<void>>();
+  private isAdvanceDue = false;
   private readonly backoff = new FailureBackoff();
   /** Also checked after a stop, so that all masters report the cause that one of them detected. */
   readonly failures: TooManyFailures;
@@ -311,6 +312,18 @@ export class Work {
     if (!isRoutine || this.failures.isNear) this.context.nudge();
   }
 
+  /** Results arrive and tasks end in batches, and one `advance` serves a whole batch. */
+  private advanceSoon(): void {
+    if (this.isAdvanceDue) return;
+    this.isAdvanceDue = true;
+    Promise.resolve()
+      .then(() => {
+        this.isAdvanceDue = false;
+        this.advance();
+      })
+      .catch((error: unknown) => this.context.fatal(error));
+  }
+
   /** With one claim for each result: each worker has a command or is about to get one. */
   private get isSteadyWithoutQueue(): boolean {
     const { workload, ledger } = this.context;
@@ -456,12 +469,14 @@ export class Work {
   }
 
   private track(work: Promise<void>): void {
-    const ended = work
-      .catch((error: unknown) => this.context.fatal(error))
-      .finally(() => {
-        this.tasks.delete(ended);
-        this.advance();
-      });
+    const end = (): void => {
+      this.tasks.delete(ended);
+      this.advanceSoon();
+    };
+    const ended = work.then(end, (error: unknown) => {
+      this.context.fatal(error);
+      end();
+    });
     this.tasks.add(ended);
   }
 
@@ -507,9 +522,12 @@ export class Work {
     const input = laidOut ?? opened;
     this.contents.prefetch(this.queue.leases.slice(0, pool.size));
     // The file calls above may have hung for longer than the lease lives.
-    // Another item's file call may also hang between that check and this function's next step.
-    do await this.context.awaitMayStart();
-    while (this.context.isSilent?.() === true);
+    // So may those of `begin`, or another item's between that check and this function's next step.
+    let versionsAtEnd: Running['versionsAtEnd'];
+    do {
+      await this.context.awaitMayStart();
+      versionsAtEnd = this.versions?.begin(lease, opened);
+    } while (this.context.isSilent?.() === true);
     if (!mayStart(this.gate) || this.context.ledger.wasRevoked(lease))
       return this.cancelStart(worker, lease, out !== null);
     const assignment = 'refusal' in input ? input : this.assignmentOf(lease, input, out);
@@ -521,7 +539,6 @@ export class Work {
     }
     const key = leaseKey(lease);
     invariant(!this.running.has(key), 'a lease is assigned once');
-    const versionsAtEnd = this.versions?.begin(lease, opened);
     const findDamage = laidOut && 'path' in laidOut ? laidOut.findDamage : undefined;
     this.running.set(key, { worker, lease, assignment, versionsAtEnd, findDamage });
     this.status.began(worker, lease);
@@ -596,7 +613,7 @@ export class Work {
     if (keepsLease) this.queue.addReturned(lease);
     // A returned assignment needs no proof, so it must not wait behind results.
     else this.track(hasRun ? this.backlog.add(result, finish, judged !== undefined) : finish());
-    if (this.slots.noteResult(worker, hasRun ? result.durationMs : null)) this.advance();
+    if (this.slots.noteResult(worker, hasRun ? result.durationMs : null)) this.advanceSoon();
   }
 
   /** Starts no more commands, and releases the queued leases. */
