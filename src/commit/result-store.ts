@@ -21,6 +21,7 @@ import { isTableName, outputLayout, StageLayout } from '../records/output-layout
 import { isFaultInjected } from '../records/fault-points.ts';
 import {
   linesOfTable,
+  openOwnResult,
   openResult,
   RESULT_BYTES_MAX,
   stagedOf,
@@ -122,7 +123,7 @@ export class ResultStore implements ResultPort {
     const sealed = this.#stages.sealed(item, token);
     const record = inline ?? this.#files.read(sealed, RESULT_BYTES_MAX);
     if (record === null) return this.#findPublished(item, token, recordSha256);
-    const opened = openResult(record);
+    const opened = openOwnResult(record);
     if (!opened.ok) throw this.#damaged(sealed, opened.reason);
     if (contentDigest(record) !== recordSha256)
       throw this.#damaged(sealed, 'it is not the result that the ledger has decided for');

@@ -7,7 +7,7 @@
  * The record holds the beginning of each output stream. `truncated` means that there was more, and
  * `file` says where more of it is kept. `bytes` and `sha256` cover the whole stream.
  */
-import { openRecord, sealRecord, type Opened } from './envelope.ts';
+import { openRecord, sealedDigest, sealRecord, type Opened } from './envelope.ts';
 import type { AttemptResult, Parameters } from './items/item.ts';
 import { isResult, RESULT, type Result } from './generated/result.ts';
 import { lastLineOfCut, tailOf } from './output-cut.ts';
@@ -164,6 +164,9 @@ export const stagedOf = (
   ];
 };
 
+/** The value of each record that this process has built and still holds. */
+const builtValues = new WeakMap<Uint8Array, Result>();
+
 /** Returns the sealed bytes of the record, for `ResultPort.seal`. */
 export const buildResult = (parts: ResultParts): Uint8Array => {
   const { epoch, lease, result, files, attempt, streams, reason } = parts;
@@ -212,7 +215,18 @@ export const buildResult = (parts: ResultParts): Uint8Array => {
     ...pick(attempt, DETAIL_KEYS),
     ...(reason === undefined ? {} : { reason }),
   };
-  return sealRecord(body);
+  const record = sealRecord(body);
+  builtValues.set(record, Object.assign(body, { digest: sealedDigest(record) }));
+  return record;
+};
+
+/**
+ * Like `openResult`, but checks only the schema of a record from `buildResult`. The caller must make
+ * sure that its bytes have not changed.
+ */
+export const openOwnResult = (bytes: Uint8Array): Opened<Result> => {
+  const value = builtValues.get(bytes);
+  return RESULT.is(value) ? { ok: true, value, digest: value.digest } : openResult(bytes);
 };
 
 export const openResult = (bytes: Uint8Array): Opened<Result> => openRecord(bytes, RESULT);

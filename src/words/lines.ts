@@ -25,11 +25,16 @@ export class LineSplitter {
 
   /** The caller may reuse `chunk` afterwards. */
   push(chunk: Uint8Array): void {
+    const bytes = Buffer.from(chunk.buffer, chunk.byteOffset, chunk.length);
     let start = 0;
     for (let end = chunk.indexOf(NEWLINE); end >= 0; end = chunk.indexOf(NEWLINE, start)) {
-      this.#keep(chunk.subarray(start, end));
+      if (this.#pendingBytes === 0 && end - start <= this.#bytesMax)
+        this.#onLine(bytes.toString('utf8', start, end), end - start);
+      else {
+        this.#keep(chunk.subarray(start, end));
+        this.#report();
+      }
       start = end + 1;
-      this.#report();
     }
     if (start < chunk.length) this.#keep(Buffer.from(chunk.subarray(start)));
   }

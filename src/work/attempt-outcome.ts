@@ -113,7 +113,7 @@ export class AttemptOutcome {
     if (this.context.ledger.lost.wasCancelled(lease)) return this.dropCancelled(lease, result);
     if (damage !== null) return this.fail(lease, damage, { final: true, result, files: [] });
     const limits = limitsOf(lease, options);
-    const reason = failureOf(result, { ...options, ...limits }, this.parts.isDraining());
+    const reason = failureOf(result, options, this.parts.isDraining(), limits);
     if (reason !== null) {
       if (reason !== STOPPED) {
         await this.checkFreeSpace(lease, reason, result);

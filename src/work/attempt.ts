@@ -81,11 +81,11 @@ const isEndedSearch = (
 /** Returns why the attempt has failed, or null if it has succeeded. */
 export const failureOf = (
   result: CommandResult,
-  options: Partial<Limits> &
-    Pick<TaskOptions, 'timeoutMs' | 'acceptExit' | 'feedback' | 'enforceMemory' | 'explore'>,
+  options: Pick<TaskOptions, 'timeoutMs' | 'acceptExit' | 'feedback' | 'enforceMemory' | 'explore'>,
   draining: boolean,
+  { timeoutMs, memoryBytes }: Limits = { timeoutMs: options.timeoutMs, memoryBytes: 0 },
 ): string | null => {
-  const { timeoutMs, memoryBytes = 0, acceptExit } = options;
+  const { acceptExit } = options;
   if (result.failed !== undefined) return result.failed;
   if (result.startError !== null) return `could not be started: ${result.startError}`;
   const isOutOfTime = isEndedSearch(result, options);

@@ -1,9 +1,10 @@
 /** Which recorded root a directory is, and the origins of the files below it. */
 import assert from 'node:assert/strict';
 import { cpSync, mkdirSync, renameSync, rmSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { matchRoots, type Match, type Root } from '../../src/inputs/files/matching.ts';
+import { joinPath, resolvePath } from '../../src/inputs/files/origins.ts';
 import { temporaryDirectory } from '../support/fs.ts';
 
 const jobIn = (context: TestContext, directories: readonly string[]) => {
@@ -100,4 +101,15 @@ test('the base of a list stays where it is when the output below it moves', (t) 
   for (const names of [[], ['p/in']])
     assert.equal(origin(run(names, { output: 'p/archive/out' }), 'p/in/x'), 'p/in/x');
   assert.equal(origin(run(['p/other'], { output: 'out' }), 'p/other/x'), 'p/other/x');
+});
+
+test('joinPath and resolvePath agree with Node on every path of up to three segments', () => {
+  const segments = ['', '.', '..', '...', '.a', 'a', '\n'];
+  const longer = (paths: string[]) =>
+    paths.flatMap((path) => segments.map((segment) => `${path}/${segment}`));
+  for (const path of [...segments, ...longer(segments), ...longer(longer(segments))]) {
+    assert.equal(resolvePath(path), resolve(path));
+    for (const directory of ['/', '/in'])
+      assert.equal(joinPath(directory, path), join(directory, path));
+  }
 });

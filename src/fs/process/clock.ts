@@ -1,5 +1,6 @@
 /** Implements ports/clock.ts with real time. */
 import { setMaxListeners } from 'node:events';
+import { performance } from 'node:perf_hooks';
 import type { Clock } from '../../ports/clock.ts';
 
 /** A longer delay would overflow the timer and fire at once. */

@@ -148,30 +148,31 @@ export class Inputs {
   async open(item: OpenedItem): Promise<OpenedContent> {
     const { id, name, stored, origin } = item;
     if (name === null || stored === true) return this.store.open(id, name);
-    if (origin !== undefined) return this.openByOrigin({ ...item, name, origin });
+    if (origin !== undefined) return this.openByOrigin(item, name, origin);
     if (this.isEmpty) return this.store.open(id, name);
     const places = this.pathsOf(name);
     // An earlier run may have named the file in a list, relative to the working directory.
-    const found = await this.openAmong({ ...item, name }, places, resolve(name));
+    const found = await this.openAmong(item, name, places, resolve(name));
     // An earlier release did not record whether it had copied the input into the store.
     const isStored = !('path' in found) && stored === undefined && (await this.store.has(id, null));
     return isStored ? this.store.open(id, name) : found;
   }
 
   private async openByOrigin(
-    item: OpenedItem & { name: string; origin: string },
+    item: OpenedItem,
+    name: string,
+    origin: string,
   ): Promise<OpenedContent> {
-    const { name, origin } = item;
     const located = await this.roots.locate(origin);
     if (located === 'unknown') return { unseen: `the directory of ${shortened(name)}` };
     // Give the command the path as the user spelled it, if that leads to the same file.
     const spelled = this.pathsOf(name).filter((path) => this.roots.originOf(path) === origin);
     const places = located === 'gone' || spelled.length > 0 ? spelled : [located.path];
-    const found = await this.openAmong(item, places);
+    const found = await this.openAmong(item, name, places);
     if (!('missing' in found) || (located !== 'gone' && located.isOwn)) return found;
     // Only one master reads a list, so the others have not recorded where its files are on their
     // hosts.
-    const listed = await this.openAmong(item, this.lists.pathsOf(name));
+    const listed = await this.openAmong(item, name, this.lists.pathsOf(name));
     // Listed files are copied for the hosts that may not see them, so a missing one is a failure.
     return 'path' in listed
       ? listed
@@ -183,11 +184,12 @@ export class Inputs {
    * content mean that the input has changed.
    */
   private async openAmong(
-    item: OpenedItem & { name: string },
+    item: OpenedItem,
+    name: string,
     places: readonly string[],
     ...elsewhere: readonly string[]
   ): Promise<OpenedContent> {
-    const { id, name, origin } = item;
+    const { id, origin } = item;
     const { identifier, outages } = this.reader;
     // A directory has no size, and comparing that first saves two digests for each file.
     const isDirectory = (item.bytes ?? 0) === 0 && isDirectoryItem(item);

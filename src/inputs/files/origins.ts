@@ -25,6 +25,17 @@ function* prefixesOf(text: string): Generator<string> {
 
 const keyOf = (path: string): string => (path === '/' ? '' : path);
 
+/** Finds an empty, `.` or `..` segment. */
+const IRREGULAR = /(?:^|\/)\.{0,2}(?:\/|$)/;
+
+/** Equals `posix.join` for a normalised directory, but normalises only a name that needs it. */
+export const joinPath = (directory: string, name: string): string =>
+  IRREGULAR.test(name) ? posix.join(directory, name) : `${keyOf(directory)}/${name}`;
+
+/** Equals `posix.resolve`, but normalises only a path that needs it. */
+export const resolvePath = (path: string): string =>
+  path.startsWith('/') && !IRREGULAR.test(path.slice(1)) ? path : posix.resolve(path);
+
 export const isWithin = (path: string, directory: string): boolean =>
   `${path}/`.startsWith(`${keyOf(directory)}/`);
 
@@ -55,7 +66,7 @@ export class Origins {
   locate(origin: string): PlacedRoot | null {
     const root = this.rootOf(origin);
     if (root === null) return null;
-    return { ...root, path: posix.join(root.path, origin.slice(root.origin.length)) };
+    return { ...root, path: joinPath(root.path, origin.slice(root.origin.length + 1)) };
   }
 
   private rootOf(origin: string): PlacedRoot | null {

@@ -18,7 +18,7 @@ export class Outages {
   async outlast<T>(read: () => Promise<T>, partsOf: (outcome: T) => readonly object[]): Promise<T> {
     const errnoIn = (outcome: T): string =>
       partsOf(outcome)
-        .flatMap((part) => ('errno' in part ? [String(part.errno)] : []))
+        .map((part) => ('errno' in part ? String(part.errno) : ''))
         .find(isMomentary) ?? '';
     const first = await read();
     if (this.#hasWaitedInVain || errnoIn(first) === '') return first;

@@ -10,7 +10,7 @@ import type { SourceCatalog } from '../../ports/sources.ts';
 import { fileName } from '../../fs/file-names.ts';
 import { shortened } from './entry.ts';
 import { matchRoots, type Match, type NamedDirectory } from './matching.ts';
-import type { PlacedRoot } from './origins.ts';
+import { joinPath, resolvePath, type PlacedRoot } from './origins.ts';
 import { SerialQueue } from '../../ports/queues.ts';
 
 export interface RootsOptions {
@@ -69,15 +69,17 @@ export class InputRoots {
    * directory.
    */
   originBelow(directory: string, name: string): string {
-    const origin = this.match?.origins.originOf(posix.join(this.real(directory), name)) ?? null;
+    const origin = this.match?.origins.originOf(joinPath(this.real(directory), name)) ?? null;
     invariant(origin !== null, 'an input directory is a root before it is listed');
     return origin;
   }
 
   /** Null if the path is below no root. A symbolic link to a file has its own origin. */
   originOf(path: string | Buffer): string | null {
-    const { dir, base } = posix.parse(resolve(textOf(path)));
-    return this.match?.origins.originOf(posix.join(this.real(dir), base)) ?? null;
+    const absolute = resolvePath(textOf(path));
+    const start = absolute.lastIndexOf('/') + 1;
+    const directory = this.real(absolute.slice(0, Math.max(1, start - 1)));
+    return this.match?.origins.originOf(joinPath(directory, absolute.slice(start))) ?? null;
   }
 
   /**

@@ -12,7 +12,9 @@ let wantedItem = '';
 
 /** The bytes of an item's key. The next call overwrites them. */
 export const keyView = (item: string): DataView => {
-  if (item !== wantedItem) wanted.fill(0, wanted.write(item, 'hex'));
+  if (item === wantedItem) return wantedView;
+  const written = wanted.write(item, 'hex');
+  if (written < KEY_BYTES) wanted.fill(0, written);
   wantedItem = item;
   return wantedView;
 };

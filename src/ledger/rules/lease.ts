@@ -183,7 +183,7 @@ export const finishItem = (item: ItemState, token: number, actor: Actor): Step =
   if (item.phase !== 'committing') return 'stale';
   if (item.owner !== actor.incarnation && actor.members.has(item.owner)) return 'stale';
   const { sealed: _, ...others } = item;
-  return { ...others, phase: 'done' };
+  return merged<ItemState>(others, { phase: 'done' });
 };
 
 export const failItem = (item: ItemState, operation: OperationOf<'fail'>, actor: Actor): Step => {

@@ -14,6 +14,7 @@
  * by its own event, and at most one claim is in flight.
  */
 import { check } from '../../records/assert.ts';
+import { merged } from '../../records/merged.ts';
 
 export type Hold =
   /** The ledger has not been read, or this master may have been evicted from its view. */
@@ -68,16 +69,18 @@ export const mayClaim = (gate: Gate, inProgress: number): boolean =>
 export const stepGate = (gate: Gate, event: GateEvent): Gate => {
   switch (event.kind) {
     case 'hold':
-      return { ...gate, holds: new Set([...gate.holds, event.hold]) };
+      return merged(gate, { holds: new Set([...gate.holds, event.hold]) });
     case 'lift':
-      return { ...gate, holds: new Set([...gate.holds].filter((hold) => hold !== event.hold)) };
+      return merged(gate, {
+        holds: new Set([...gate.holds].filter((hold) => hold !== event.hold)),
+      });
     case 'drain':
-      return { ...gate, phase: 'draining' };
+      return merged(gate, { phase: 'draining' });
     case 'claim-began':
       check(mayClaim(gate, 0), 'a claim begins only while the gate allows it');
-      return { ...gate, claim: 'in-flight', leases: event.leases };
+      return merged(gate, { claim: 'in-flight', leases: event.leases });
     case 'claim-ended':
       check(isClaiming(gate), 'only a claim in flight ends');
-      return { ...gate, claim: 'none' };
+      return merged(gate, { claim: 'none' });
   }
 };

@@ -22,6 +22,7 @@ import { Socket, type OnReadOpts, type SocketConstructorOpts } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { errnoOf } from '../../records/errors.ts';
+import { NO_BYTES } from './output-limit.ts';
 
 const READ_BYTES = 64 * 1024;
 /**
@@ -181,7 +182,8 @@ export class CapturePipe {
   /** Returns null if the pipe is empty but still held, and no bytes at its end. */
   private read(): Buffer | null {
     try {
-      return Buffer.from(READ_BUFFER.subarray(0, readSync(this.reader, READ_BUFFER)));
+      const count = readSync(this.reader, READ_BUFFER, 0, READ_BYTES, null);
+      return count === 0 ? NO_BYTES : Buffer.from(READ_BUFFER.subarray(0, count));
     } catch (error) {
       if (errnoOf(error) === 'EAGAIN') return null;
       throw error;

@@ -28,6 +28,10 @@ type OutputRecord = Extract<LogRecord, { kind: 'output' }>;
 const RECORD_DATA_BYTES = 48 * 1024;
 export const EMPTY_SHA256 = createHash('sha256').digest('hex');
 
+/** Like `Buffer.concat`, without a copy for the single chunk of most commands. */
+const joined = (chunks: readonly Buffer[]): Buffer =>
+  chunks.length > 1 ? Buffer.concat(chunks) : (chunks[0] ?? NO_BYTES);
+
 class StreamState {
   bytes = 0;
   hash: Hash | null = null;
@@ -135,7 +139,7 @@ export class CommandOutput {
     const { stream, at, chunks } = this.pending;
     this.pending = null;
     const state = this.streams[stream];
-    const bytes = Buffer.concat([state.carry, ...chunks]);
+    const bytes = joined(state.carry.length === 0 ? chunks : [state.carry, ...chunks]);
     const whole = wholeCharacters(bytes);
     state.carry = bytes.subarray(whole);
     this.logBytes(stream, bytes.subarray(0, whole), at);
@@ -157,14 +161,14 @@ export class CommandOutput {
       this.logBytes(stream, this.streams[stream].carry, at);
     const { stdout, stderr } = this.streams;
     const spooled = {
-      stdout: (await stdout.spool?.close()) ?? null,
-      stderr: (await stderr.spool?.close()) ?? null,
+      stdout: stdout.spool && (await stdout.spool.close()),
+      stderr: stderr.spool && (await stderr.spool.close()),
     };
     return {
       stdout: digestOf(stdout),
       stderr: digestOf(stderr),
-      stdoutBase64: Buffer.concat(stdout.kept).toString('base64'),
-      stderrBase64: Buffer.concat(stderr.kept).toString('base64'),
+      stdoutBase64: joined(stdout.kept).toString('base64'),
+      stderrBase64: joined(stderr.kept).toString('base64'),
       ...(stdout.tail === null ? {} : { stdoutTailBase64: stdout.tail.bytes.toString('base64') }),
       ...(stderr.tail === null ? {} : { stderrTailBase64: stderr.tail.bytes.toString('base64') }),
       ...(this.options.spool === undefined ? {} : { spooled }),

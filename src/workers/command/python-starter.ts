@@ -25,7 +25,7 @@ import {
   type StartEvents,
   type StartRequest,
 } from './starter.ts';
-import { bytesOfText } from '../../words/bytes.ts';
+import { bytesOfText, hasRawBytes } from '../../words/bytes.ts';
 
 const PROGRAM = new URL('./starter.py', import.meta.url);
 
@@ -43,8 +43,12 @@ interface Command {
 
 /** `pairs` are words of the form KEY=FIGURE. The master validates the keys with the result. */
 const usageOf = (pairs: readonly string[]): Usage | undefined => {
-  const figures = pairs.map((pair) => pair.split('=')).map(([key, text]) => [key, Number(text)]);
-  return figures.length === 0 ? undefined : (Object.fromEntries(figures) as Usage);
+  const figures: Record<string, number> = {};
+  for (const pair of pairs) {
+    const at = pair.indexOf('=');
+    figures[pair.slice(0, at)] = Number(pair.slice(at + 1));
+  }
+  return pairs.length === 0 ? undefined : (figures as unknown as Usage);
 };
 
 export class PythonStarter implements Starter {
@@ -126,8 +130,7 @@ export class PythonStarter implements Starter {
   }
 
   private send(fields: readonly string[]): void {
-    const bytes = bytesOfText(fields.join('\0'));
-    this.child?.process.stdin?.write(Buffer.concat([Buffer.from(`${bytes.length}\0`), bytes]));
+    this.child?.process.stdin?.write(withLength(fields.join('\0')));
   }
 
   private locate(program: string): string | null {
@@ -140,8 +143,10 @@ export class PythonStarter implements Starter {
   }
 
   private receive(line: string): void {
-    const [kind, ...words] = line.split(' ');
-    const [number = 0, value = 0, left = 0] = words.map(Number);
+    const words = line.split(' ');
+    const kind = words[0];
+    const number = Number(words[1]);
+    const value = Number(words[2]);
     if (kind === 'signal') return this.onSignal(signalName(number));
     const command = this.commands.get(number);
     if (command === undefined) return;
@@ -151,7 +156,7 @@ export class PythonStarter implements Starter {
     }
     this.commands.delete(number);
     if (kind === 'ended')
-      return command.events.ended(...endingOf(value), left !== 0, usageOf(words.slice(3)));
+      return command.events.ended(...endingOf(value), words[3] !== '0', usageOf(words.slice(4)));
     this.files.delete(command.request.argv[0] as string);
     this.fallback.start(command.request, command.events);
   }
@@ -177,8 +182,15 @@ export class PythonStarter implements Starter {
   }
 }
 
+/** A request as starter.py reads it. Text is written as it is, which saves three copies. */
+const withLength = (text: string): string | Buffer => {
+  if (!hasRawBytes(text)) return `${Buffer.byteLength(text)}\0${text}`;
+  const bytes = bytesOfText(text);
+  return Buffer.concat([Buffer.from(`${bytes.length}\0`), bytes]);
+};
+
 const variables = (environment: Readonly<Record<string, string>>): string[] =>
-  Object.entries(environment).map(([name, value]) => `${name}=${value}`);
+  Object.keys(environment).map((name) => `${name}=${environment[name]}`);
 
 /**
  * Yields each `python3` in PATH that is a binary. A script of that name selects a version on each

@@ -63,12 +63,30 @@ def variables(fields: 'Sequence[bytes]') -> 'Dict[bytes, bytes]':
     return {name: value for name, _, value in [field.partition(b'=') for field in fields]}
 
 
+def signals_to_reset() -> 'Sequence[int]':
+    """Before 2.38, glibc's posix_spawn resets each signal with two calls, or with one if named.
+
+    Later versions need no call for a signal that is not named.
+    """
+    try:
+        version = (posix.confstr('CS_GNU_LIBC_VERSION') or '').split()[1].split('.')
+        is_early = (int(version[0]), int(version[1])) < (2, 38)
+    except (OSError, ValueError, IndexError):
+        return ()
+    return tuple(signal.valid_signals()) if is_early else ()
+
+
+RESET_SIGNALS = signals_to_reset()
+
+
 def spawn(file: bytes, argv: 'Sequence[bytes]', environment: 'Dict[bytes, bytes]',
           stdout: bytes, stderr: bytes) -> int:
-    return posix.posix_spawn(file, tuple(argv), environment, setsid=True, file_actions=(
+    actions = (
         (posix.POSIX_SPAWN_OPEN, 0, b'/dev/null', posix.O_RDONLY, 0),
         (posix.POSIX_SPAWN_OPEN, 1, stdout, posix.O_WRONLY, 0),
-        (posix.POSIX_SPAWN_OPEN, 2, stderr, posix.O_WRONLY, 0)))
+        (posix.POSIX_SPAWN_OPEN, 2, stderr, posix.O_WRONLY, 0))
+    return posix.posix_spawn(file, tuple(argv), environment, setsid=True, setsigdef=RESET_SIGNALS,
+                             file_actions=actions)
 
 
 def configure(pipe: bytes, *fields: bytes) -> None:
