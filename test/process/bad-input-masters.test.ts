@@ -166,7 +166,7 @@ test('TERM to all masters of three drains all: what runs is finished, the rest i
   makePlaces(ground);
   const running = masters(t, ground, { size: 3, ...patient(ground) });
   await waitUntil(() => begun(ground) === 3, 'three commands to begin');
-  await untilListed(ground.output);
+  await untilListed(ground.output, directoryOf(ground));
   for (const { child } of running) child.kill('SIGTERM');
   await waitUntil(() => draining(ground) === 3, 'all three to drain');
   ground.allow();
@@ -183,7 +183,7 @@ test('--fail-fast: TERM to one master of three drains all: what runs is finished
     makePlaces(ground);
     const running = masters(t, ground, { size: 3, more: ['--fail-fast'], ...patient(ground) });
     await waitUntil(() => begun(ground) === 3, 'three commands to begin');
-    await untilListed(ground.output);
+    await untilListed(ground.output, directoryOf(ground));
     running[rank]?.child.kill('SIGTERM');
     await waitUntil(() => draining(ground) === 3, 'all three to drain');
     ground.allow();
@@ -199,7 +199,7 @@ test('--fail-fast: TERM twice ends the commands now, and nothing counts as faile
   makePlaces(ground);
   const running = masters(t, ground, { size: 2, more: ['--fail-fast'], ...patient(ground) });
   await waitUntil(() => begun(ground) === 2, 'two commands to begin');
-  await untilListed(ground.output);
+  await untilListed(ground.output, directoryOf(ground));
   const commands = ground.executions().map((line) => Number(line.replace('begin ', '')));
   running[1]?.child.kill('SIGTERM');
   await waitUntil(() => draining(ground) === 2, 'both to drain');

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { golden } from '../support/golden.ts';
 import { flockstep, makeGround, masterOf, reportIn, waitUntil } from './cli-helpers.ts';
+import { untilListed } from '../support/listed.ts';
 import { isLong } from '../support/long.ts';
 import { childrenOf, isRunning } from '../support/processes.ts';
 
@@ -213,6 +214,7 @@ test('a signal to the whole process group counts once: it drains, exit 75, and r
   // I10: the time limit may be another one when the job is resumed, or none.
   const running = flockstep(t, [...words, '--timeout', '90', ...run.slice(words.length)]);
   await waitUntil(() => ground.executions().length >= 2, 'two commands to begin');
+  await untilListed(ground.output);
   process.kill(-(running.child.pid ?? 0), 'SIGTERM');
   await waitUntil(() => /stopping: finishing/.test(running.words()), 'the drain');
   ground.allow();
@@ -283,6 +285,7 @@ test('INT twice stops now, ends the commands, exit 75', async (t) => {
     ...['--workers', '1', '--json', '--', ground.patient, '{}'],
   ]);
   await waitUntil(() => ground.executions().length >= 2, 'two commands to begin');
+  await untilListed(ground.output);
   const commands = ground.executions().map((line) => Number(line.replace('begin ', '')));
   running.child.kill('SIGINT');
   await waitUntil(() => /stopping: finishing/.test(running.words()), 'the drain');

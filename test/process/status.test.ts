@@ -10,6 +10,7 @@ import { JobFollower } from '../../src/job/follow.ts';
 import { sealRecord } from '../../src/records/envelope.ts';
 import { isStatus, type Status } from '../../src/records/generated/status.ts';
 import { golden } from '../support/golden.ts';
+import { untilListed } from '../support/listed.ts';
 import {
   askUntil,
   flockstep,
@@ -43,9 +44,14 @@ test('a job that runs, that is killed, and that ended by a failure', async (t) =
   const dir = join(ground.path, 'dir');
   const running = run(t, ground, ground.patient);
   await waitUntil(() => begun(ground) === 2, 'two items to run');
+  await untilListed(ground.output, dir);
   const live = await askUntil(
     () => statusOf(t, dir),
-    ({ masters, items }) => items?.leased === 2 && masters.every(({ busy }) => busy === 1),
+    ({ masters, items, incomplete }) =>
+      incomplete !== true &&
+      items?.items === 3 &&
+      items.leased === 2 &&
+      masters.every(({ busy }) => busy === 1),
   );
   assert.deepEqual([live.state, live.exitCode, live.run, live.view], ['running', 0, 'night', 1]);
   assert.deepEqual(

@@ -3,8 +3,8 @@ import { join } from 'node:path';
 import { waitUntil } from './wait.ts';
 
 /** Whether the latest selection of the job is whole. */
-export const isListed = (output: string): boolean => {
-  const epochs = join(output, '.flockstep', 'epochs');
+export const isListed = (output: string, directory = join(output, '.flockstep')): boolean => {
+  const epochs = join(directory, 'epochs');
   const names = readdirSync(epochs).flatMap((epoch) =>
     readdirSync(join(epochs, epoch, 'selections')),
   );
@@ -15,5 +15,5 @@ export const isListed = (output: string): boolean => {
  * Commands begin while masters still list the inputs, and a stop ends the listing. A test that counts
  * the items of a running or stopped job calls this after the first command has begun.
  */
-export const untilListed = (output: string): Promise<void> =>
-  waitUntil(() => isListed(output), 'all inputs to be listed');
+export const untilListed = (output: string, directory?: string): Promise<void> =>
+  waitUntil(() => isListed(output, directory), 'all inputs to be listed');
