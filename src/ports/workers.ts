@@ -195,6 +195,8 @@ export interface WorkerPool {
    * cancelled item runs to its end.
    */
   kill?(lease: Pick<Assignment, 'item' | 'token'>): void;
+  /** With `queuesAssignments`: returns each assignment that has not started as `released`. */
+  releaseQueued?(): void;
   /**
    * Takes every worker through READY -> STOP -> matching ACK within `graceMs` (0 means one poll).
    * The worker host has exited when this resolves.

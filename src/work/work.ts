@@ -620,6 +620,7 @@ export class Work {
   drain(): void {
     if (this.draining) return;
     this.step({ kind: 'drain' });
+    this.context.pool.releaseQueued?.();
     this.imports.end();
     this.context.workload.drain(this.loop);
     this.track(this.queue.releaseAll());

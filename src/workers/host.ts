@@ -216,7 +216,7 @@ class Host {
       case 'flockstep-worker-kill-v1':
         for (const worker of this.workers) {
           this.releaseQueue(worker);
-          if ((message.lease ?? worker.lease) === worker.lease)
+          if (message.sparesRunning !== true && (message.lease ?? worker.lease) === worker.lease)
             worker.run?.terminate(message.graceMs);
         }
         return;
@@ -341,8 +341,11 @@ class Host {
     this.outbox.send({ ...nothing, released: true, startError: null });
   }
 
+  /** A possible failure is not delayed, because it may be the one that stops the job. */
   private report(worker: Worker, message: FromHost): void {
-    if (worker.queue.length >= DELAY_FROM_QUEUED) this.outbox.sendLater(message, MESSAGE_DELAY_MS);
+    const mayHaveFailed = 'exitStatus' in message && message.exitStatus !== 0;
+    if (worker.queue.length >= DELAY_FROM_QUEUED && !mayHaveFailed)
+      this.outbox.sendLater(message, MESSAGE_DELAY_MS);
     else this.outbox.send(message);
   }
 

@@ -246,6 +246,12 @@ export class HostedWorkerPool implements WorkerPool {
     this.outbox?.send({ schema: 'flockstep-worker-kill-v1', lease: `${item} ${token}`, graceMs });
   }
 
+  releaseQueued(): void {
+    if (this.dead || this.assigned.every(({ length }) => length <= 1)) return;
+    this.outbox?.send({ schema: 'flockstep-worker-kill-v1', sparesRunning: true, graceMs: 0 });
+    this.outbox?.flush();
+  }
+
   killAll(): void {
     this.resources?.cancel();
     if (this.dead) return;

@@ -212,3 +212,32 @@ test('an assignment that its master sends only after a hang comes back unstarted
   assert.deepEqual(returned.map(made).filter(existsSync), []);
   assert.equal((await bench.run(['true'])).exitStatus, 0);
 });
+
+test('releaseQueued returns the waiting assignments, and lets the running command end', async (t) => {
+  const bench = await startPool(t);
+  const host = bench.pool.hostPid!;
+  // The host then reads all messages together, before the first command can end.
+  process.kill(host, 'SIGSTOP');
+  for (const token of [1001, 1002, 1003])
+    bench.pool.assign(1, {
+      item: itemId(token),
+      token,
+      argv: ['true'],
+      environment: {},
+      timeoutMs: 0,
+    });
+  bench.pool.releaseQueued();
+  process.kill(host, 'SIGCONT');
+  await waitUntil(() => bench.results.length === 3, 'three results');
+  assert.deepEqual(
+    bench.results.map(({ token, released, isStopped, exitStatus }) => [
+      token,
+      released ?? isStopped ?? exitStatus,
+    ]),
+    [
+      [1002, true],
+      [1003, true],
+      [1001, 0],
+    ],
+  );
+});

@@ -66,14 +66,15 @@ def variables(fields: 'Sequence[bytes]') -> 'Dict[bytes, bytes]':
 def signals_to_reset() -> 'Sequence[int]':
     """Before 2.38, glibc's posix_spawn resets each signal with two calls, or with one if named.
 
-    Later versions need no call for a signal that is not named.
+    Later versions need no call for a signal that is not named. An ignored signal stays ignored.
     """
     try:
         version = (posix.confstr('CS_GNU_LIBC_VERSION') or '').split()[1].split('.')
         is_early = (int(version[0]), int(version[1])) < (2, 38)
     except (OSError, ValueError, IndexError):
         return ()
-    return tuple(signal.valid_signals()) if is_early else ()
+    numbers = signal.valid_signals() if is_early else ()
+    return tuple(number for number in numbers if signal.getsignal(number) != signal.SIG_IGN)
 
 
 RESET_SIGNALS = signals_to_reset()
