@@ -248,10 +248,10 @@ export const commandEnvironment = (
   values: CommandValues,
   token: number,
 ): Record<string, string> => ({
+  ...variablesOf(values.parameters, values.inherited),
   FLOCKSTEP_ITEM: values.id,
   FLOCKSTEP_TOKEN: String(token),
   FLOCKSTEP_INPUT: values.path,
-  ...(values.parameters && variablesOf(values.parameters, values.inherited)),
   ...(typeof values.name === 'string' ? { FLOCKSTEP_NAME: values.name } : {}),
   ...(values.out === null ? {} : { FLOCKSTEP_OUT: values.out }),
   ...(typeof values.scratch === 'string' ? { FLOCKSTEP_SCRATCH: values.scratch } : {}),
