@@ -97,6 +97,9 @@ test('five planted bugs', { skip }, async (t) => {
     assert.match((await run.ended).stderr, /master 0.*SIGKILL/);
     assert.deepEqual(await assertFive(job, 'killed'), ids);
     await job.call(0, 'verify killed');
+    // A master that is killed while it makes a pipe leaves that pipe's directory.
+    const left = readdirSync(job.path('tmp')).find((name) => name.startsWith('flockstep-pipes-'));
+    if (left !== undefined) rmSync(job.path(`tmp/${left}`), { recursive: true });
   });
 
   await t.test('each printed command reproduces its bug', async () => {
