@@ -56,10 +56,9 @@ export class Selection {
     this.data = data;
   }
 
-  /** Fills the most expensive caches before the user needs them. */
+  /** Builds the search index. Sorting waits for a click, because it would block the opening page. */
   prepare(): void {
     this.searched();
-    this.orderOf({ key: 'names', isDown: false });
   }
 
   private searched(): readonly string[] {
