@@ -12,7 +12,7 @@ export interface Break {
   readonly isQuiet?: boolean;
   /** Resolves when the job is where it is to be struck; left out: after its first renewal. */
   readonly ready?: (job: Job) => Promise<void>;
-  /** Breaks it; the fault counts from when this is called. Awaited before anything is checked. */
+  /** Breaks it; the fault counts from when this returns, because it may wait or suspend the masters. */
   readonly strike: (job: Job) => void | Promise<void>;
   /** Fits the error of every master. */
   readonly text: RegExp;
@@ -65,8 +65,8 @@ export const breakJob = async (context: TestContext, broken: Break): Promise<Job
   const job = new Job(context, broken.job);
   await (broken.isQuiet === true ? job.reach(2, false) : job.reach(1));
   await broken.ready?.(job);
-  const struckAt = Date.now();
   await broken.strike(job);
+  const struckAt = Date.now();
   const output = broken.outputAfter?.(job) ?? job.output;
   const publishedAtFailure = await job.resultsAtFailure(output);
   const statuses = await job.end();
