@@ -10,12 +10,12 @@
 //
 // Exit status: the runner's; 2 when no file fits. As many files run one beside another as there are
 // processors: a test has several masters, and more of them than that would miss their deadlines by the
-// load that tests make themselves. A single test may take TEST_TIMEOUT_MS. The ci set also has two
-// side lanes and one that runs first and alone (test/support/sets.ts), unless --test-concurrency is given.
+// load that tests make themselves. A single test may take TEST_TIMEOUT_MS. The ci set also has three
+// side lanes (test/support/sets.ts), unless --test-concurrency is given.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';
-import { availableParallelism, constants, setPriority } from 'node:os';
+import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { fileURLToPath } from 'node:url';
@@ -27,6 +27,7 @@ const SPARE_SLOWDOWN = 3;
 const SPARE_OPTIONS = [
   `--import=${new URL('../dist/test/support/untracked-promises.js', import.meta.url).href}`,
 ];
+const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'];
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 const compiled = join(root, 'dist', 'test');
@@ -36,6 +37,8 @@ if (!existsSync(compiled)) {
 }
 
 const { SETS, laneOf, readTimes, setOf, testFiles } = await import('../dist/test/support/sets.js');
+const { spawnWithLowPriority } = await import('../dist/test/support/low-priority.js');
+const { signalEach } = await import('../dist/test/support/processes.js');
 
 const words = process.argv.slice(2);
 if (words.includes('--measure')) process.env.FLOCKSTEP_TEST_MEASURE = '1';
@@ -76,7 +79,7 @@ const runLane = async (lane, chosen) => {
   const isMain = lane === 'main';
   const concurrency = lane === 'waiting' || lane === 'alone' ? 1 : availableParallelism();
   const timeoutMs = TEST_TIMEOUT_MS * (lane === 'spare' ? SPARE_SLOWDOWN : 1);
-  const runner = spawn(
+  const runner = (lane === 'spare' ? spawnWithLowPriority : spawn)(
     process.execPath,
     [
       ...(lane === 'spare' ? SPARE_OPTIONS : []),
@@ -91,16 +94,17 @@ const runLane = async (lane, chosen) => {
     ],
     { cwd: root, stdio: ['inherit', isMain ? 'inherit' : 'pipe', 'inherit'] },
   );
-  if (lane === 'spare') setPriority(runner.pid, constants.priority.PRIORITY_LOW);
   const forward = (signal) => {
     isInterrupted = true;
-    runner.kill(signal);
+    if (lane === 'spare') signalEach([-runner.pid], signal);
+    else runner.kill(signal);
   };
-  for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, forward);
+  for (const signal of SIGNALS) process.on(signal, forward);
   const [[code], report] = await Promise.all([
     once(runner, 'exit'),
     isMain ? '' : text(runner.stdout),
   ]);
+  for (const signal of SIGNALS) process.off(signal, forward);
   process.stdout.write(report);
   const start = report.lastIndexOf('✖ failing tests:');
   if (start >= 0) failures.push(report.slice(start));
@@ -108,14 +112,13 @@ const runLane = async (lane, chosen) => {
 };
 
 const hasLanes = names.includes('ci') && !given('test-concurrency');
-const together = ['main', 'waiting', 'spare'];
-const lanes = ['alone', ...together];
+const lanes = ['alone', 'main', 'waiting', 'spare'];
 const laneFor = (file) => (hasLanes && setOf(file, times) === 'ci' ? laneOf(file) : 'main');
 const filesOf = (lane) => files.filter((file) => laneFor(file) === lane);
-const codes = [
-  await runLane('alone', filesOf('alone')),
-  ...(await Promise.all(together.map((lane) => runLane(lane, filesOf(lane))))),
-];
+const run = (lane) => runLane(lane, filesOf(lane));
+const spare = run('spare');
+const alone = await run('alone');
+const codes = [alone, ...(await Promise.all([run('main'), run('waiting'), spare]))];
 process.stdout.write(failures.join('\n'));
 for (const [index, lane] of lanes.entries())
   if (hasLanes && codes[index] !== 0) console.error(`test/run.mjs: the ${lane} lane has failed`);

@@ -38,8 +38,8 @@ const WITHOUT_DEADLINES = /^(model\/|unit\/|calls\/(?!processes\.))/;
 const MOSTLY_WAITING =
   /^process\/(slurm|scenarios-|top-requests\.|long-items\.|doctor\.|renewal-long\.)/;
 
-/** These count requests, of which masters make more while other tests keep them from the processors. */
-const DISTURBED_BY_LOAD = /^process\/explore-requests\./;
+/** These count requests or time a failure. Both grow while other tests keep masters from the processors. */
+const DISTURBED_BY_LOAD = /^(process\/explore-requests|fault\/renewal-(files|locks))\./;
 
 export type Lane = 'alone' | 'main' | 'waiting' | 'spare';
 

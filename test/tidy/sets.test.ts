@@ -1,10 +1,12 @@
 /** test/times.json: each test file is in one set, and what runs often is quick. */
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { temporaryDirectory } from '../support/fs.ts';
+import { spawnWithLowPriority } from '../support/low-priority.ts';
+import { capture, procFile } from '../support/processes.ts';
 import {
   laneOf,
   noticeOf,
@@ -62,6 +64,17 @@ test('no file with real masters runs at the lowest priority', () => {
     ['spare', 'spare', 'main', 'main', 'main', 'waiting', 'alone'],
   );
 });
+
+test(
+  'the lowest priority also holds against other sessions, and leaves this session alone',
+  { skip: !existsSync('/proc/self/autogroup') && 'this kernel has no autogrouping' },
+  async () => {
+    const before = procFile(process.pid, 'autogroup');
+    const child = spawnWithLowPriority('sh', ['-c', 'nice; cat /proc/self/autogroup'], {});
+    assert.match((await capture(child).ended).stdout, /^19\n\S+ nice 19\n$/);
+    assert.equal(procFile(process.pid, 'autogroup'), before);
+  },
+);
 
 test('a measured file stays in its set, others keep their time', () => {
   const [first = '', second = '', third = ''] = testFiles();
