@@ -9,7 +9,7 @@
  * in each phase, at its first, second, … time until there is none any more.
  */
 import assert from 'node:assert/strict';
-import { describe, test } from 'node:test';
+import { describe, test, type TestContext } from 'node:test';
 import { ViewJob, type Kind, type Strike } from '../support/view-crashes.ts';
 import { shimForSuite, shimMissing } from './shim.ts';
 import { isLong } from '../support/long.ts';
@@ -51,20 +51,26 @@ const SHORT: Readonly<Record<Kind, readonly Strike[]>> = {
 };
 /** Another master may be quicker to propose on a busy machine. */
 const TRIES_MAX = 8;
+/** Work for 20 s with three masters. */
+const ITEMS_PER_STRIKE = 150;
 
 describe('crash points of changes of a view', { skip: shimMissing, concurrency: 4 }, () => {
   const shim = shimForSuite();
 
-  const eachOnce = async (job: ViewJob, kind: Kind): Promise<void> => {
-    for (const strike of SHORT[kind]) {
-      let tries = 1;
-      while (!(await job.strike(kind, strike)) && tries < TRIES_MAX) tries += 1;
-      assert.ok(tries < TRIES_MAX, `nobody was killed ${strike.phase} ${strike.act}`);
+  /** Commands go on while a view changes, so a strike that missed has used up its job's items. */
+  const eachOnce = async (context: TestContext, kind: Kind): Promise<void> => {
+    const left = [...SHORT[kind]];
+    for (let tries = 0; tries < TRIES_MAX && left.length > 0; tries++) {
+      const job = new ViewJob(context, shim, ITEMS_PER_STRIKE * left.length);
+      while (left[0] !== undefined && (await job.strike(kind, left[0]))) left.shift();
+      context.diagnostic(`${kind}: ${await job.complete()}`);
     }
+    assert.deepEqual(left, [], 'each strike has killed a master');
   };
 
   /** Each act at its first, second, … time, until it did not come to that in two transitions. */
-  const everyTime = async (job: ViewJob, kind: Kind): Promise<void> => {
+  const everyTime = async (context: TestContext, kind: Kind): Promise<void> => {
+    const job = new ViewJob(context, shim, 20_000);
     for (const [act, phases] of ACTS)
       for (const phase of phases) {
         let times = 0;
@@ -75,13 +81,11 @@ describe('crash points of changes of a view', { skip: shimMissing, concurrency: 
         }
         assert.ok(times > 0, `${kind}: nobody was killed ${phase} ${act}`);
       }
+    context.diagnostic(`${kind}: ${await job.complete()}`);
   };
 
   for (const kind of Object.keys(SHORT) as Kind[])
     test(`P-170: the proposer dies at an act of its own: ${kind}`, LIMIT, async (context) => {
-      // Commands go on while a view changes, so each strike uses items up.
-      const job = new ViewJob(context, shim, isLong ? 20_000 : 150 * SHORT[kind].length);
-      await (isLong ? everyTime : eachOnce)(job, kind);
-      context.diagnostic(`${kind}: ${await job.complete()}`);
+      await (isLong ? everyTime : eachOnce)(context, kind);
     });
 });

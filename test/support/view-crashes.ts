@@ -96,8 +96,9 @@ export class ViewJob {
   private async stands(members: readonly Member[], what: string): Promise<void> {
     const wanted = pidsOf(members);
     const names = new Set(members.map(({ who }) => who));
-    const isSo = (): boolean => {
-      for (const member of members) assert.ok(!member.hasEnded, `${member.who} has ended: ${what}`);
+    const isSo = async (): Promise<boolean> => {
+      for (const { who, hasEnded, ended } of members)
+        if (hasEnded) assert.fail(`${who} has ended: ${what}: ${JSON.stringify(await ended)}`);
       const view = viewRecords(this.ground).at(-1);
       const pids = pidsOf(view?.members ?? []);
       if (view === undefined || pids !== wanted) return false;
