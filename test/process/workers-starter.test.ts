@@ -5,6 +5,7 @@ import { readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 import type { CommandResult } from '../../src/ports/workers.ts';
+import { flockstep } from './cli-helpers.ts';
 import { SEED, killAllWith, shell, startPool, type Bench } from './workers-helpers.ts';
 import { temporaryDirectory } from '../support/fs.ts';
 import { waitUntil } from '../support/wait.ts';
@@ -71,6 +72,13 @@ test('a command meets the same, whoever starts it', async (t) => {
   assert.match(byHost, /\n137 null null\n[^]*\nnull SIGKILL null\n[^]*\nnull SIGABRT null\n/);
   assert.match(byHost, /\n9 null null\na b\|\|\n/);
   assert.match(byHost, /no-such-program: ENOENT [^]*DIRECTORY: EACCES /);
+});
+
+test('a real-time signal that the master ignores does not end a command', async (t) => {
+  const words = ['run', '--workers', '1', '--', 'sh', '-c', 'kill -40 $$', ':::', 'a', 'b', 'c'];
+  const options = { cwd: temporaryDirectory(t), before: "trap '' 40" };
+  const { status, stderr } = await flockstep(t, words, options).ended;
+  assert.equal(status, 0, stderr);
 });
 
 test('quick commands and long output in turn: every byte comes', async (t) => {
