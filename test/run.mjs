@@ -17,7 +17,6 @@ import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
-import { text } from 'node:stream/consumers';
 import { fileURLToPath } from 'node:url';
 
 const isLong = process.env.FLOCKSTEP_TEST_LONG === '1';
@@ -67,9 +66,10 @@ if (files.length === 0) {
 }
 
 const given = (name) => options.some((option) => option.startsWith(`--${name}`));
+const hasLanes = names.includes('ci') && !given('test-concurrency');
 
 let isInterrupted = false;
-/** The failing tests of the side lanes, repeated at the end because a long log is read from there. */
+/** The failing tests of all lanes, repeated at the end because a long log is read from there. */
 const failures = [];
 
 /** Resolves to the exit status. Only the main lane prints as it goes, so that reports do not mix. */
@@ -92,7 +92,7 @@ const runLane = async (lane, chosen) => {
       ...options,
       ...chosen.map((file) => join(compiled, file.replace(/\.ts$/, '.js'))),
     ],
-    { cwd: root, stdio: ['inherit', isMain ? 'inherit' : 'pipe', 'inherit'] },
+    { cwd: root, stdio: ['inherit', hasLanes ? 'pipe' : 'inherit', 'inherit'] },
   );
   const forward = (signal) => {
     isInterrupted = true;
@@ -100,18 +100,19 @@ const runLane = async (lane, chosen) => {
     else runner.kill(signal);
   };
   for (const signal of SIGNALS) process.on(signal, forward);
-  const [[code], report] = await Promise.all([
-    once(runner, 'exit'),
-    isMain ? '' : text(runner.stdout),
-  ]);
+  let report = '';
+  runner.stdout?.setEncoding('utf8').on('data', (text) => {
+    report += text;
+    if (isMain) process.stdout.write(text);
+  });
+  const [code] = await once(runner, 'close');
   for (const signal of SIGNALS) process.off(signal, forward);
-  process.stdout.write(report);
+  if (!isMain) process.stdout.write(report);
   const start = report.lastIndexOf('✖ failing tests:');
   if (start >= 0) failures.push(report.slice(start));
   return code ?? 1;
 };
 
-const hasLanes = names.includes('ci') && !given('test-concurrency');
 const lanes = ['alone', 'main', 'waiting', 'spare'];
 const laneFor = (file) => (hasLanes && setOf(file, times) === 'ci' ? laneOf(file) : 'main');
 const filesOf = (lane) => files.filter((file) => laneFor(file) === lane);
