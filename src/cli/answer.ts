@@ -17,12 +17,12 @@ import { inspectFiles } from './commands/inspect.ts';
 import { leases } from './commands/leases.ts';
 import { logs } from './commands/logs.ts';
 import {
+  beginOutput,
   finishOutput,
   printData,
   printWarning,
   reportFailure,
   terminalColumns,
-  tolerateClosedPipes,
 } from './output.ts';
 import { commandNamed, parse, type Parsed } from './flags/parse.ts';
 import { unusedOptions } from './flags/unused.ts';
@@ -42,6 +42,7 @@ import { why } from './commands/why.ts';
 import { exactArguments, exactEnvironment } from '../fs/process/raw-bytes.ts';
 import { beginReadingLine } from './reading-line.ts';
 import { version } from './version.ts';
+import { streams, type Streams } from './streams.ts';
 
 type Perform = (parsed: Parsed) => Promise<number>;
 
@@ -93,14 +94,13 @@ const readsFromOutside = ({ command: { name }, values }: Parsed): boolean =>
   (values['dry-run'] === true || (name in COMMANDS && name !== 'agent'));
 
 const codeOf = async (words: readonly string[]): Promise<number> => {
-  tolerateClosedPipes();
   try {
     if (words.length === 0) {
-      process.stderr.write(overview());
+      streams.stderr.write(overview());
       return 2;
     }
-    if (isExecutor(words)) return await executor(exactArguments(words));
-    const result = parse(exactArguments(words), exactEnvironment());
+    if (isExecutor(words)) return await executor(words);
+    const result = parse(words, exactEnvironment());
     if (result.kind === 'version') {
       await printData(`flockstep ${version()}\n`);
       return 0;
@@ -121,7 +121,16 @@ const codeOf = async (words: readonly string[]): Promise<number> => {
   }
 };
 
+/**
+ * Runs a command line and resolves to its exit status. The command uses the working directory and
+ * the environment of the process, so calls must not overlap.
+ */
+export const runCommand = async (words: readonly string[], output: Streams): Promise<number> => {
+  beginOutput(output);
+  return finishOutput(await codeOf(words));
+};
+
 export const answer = async (words: readonly string[]): Promise<never> =>
   // Exits explicitly, because an open handle (a watcher, a timer) must not keep a finished command
   // alive.
-  exitWith(await finishOutput(await codeOf(words)));
+  exitWith(await runCommand(exactArguments(words), process));

@@ -22,6 +22,7 @@ import { printable } from '../words/words.ts';
 import { mostSevere } from './flags/exit-statuses.ts';
 import type { FlagValues } from './flags/flags.ts';
 import { endReadingLine, eraseReadingLine } from './reading-line.ts';
+import { setStreams, streams, type Streams } from './streams.ts';
 
 const writeFailures = new Set<FlockstepError>();
 let hasStoredRequest = false;
@@ -37,14 +38,12 @@ export class DataStream {
   /** A write has found that nobody reads the pipe any more. */
   isClosed = false;
   private readonly stream: 'stdout' | 'stderr';
-  private readonly descriptor: number;
   private readonly name: string;
   private failure: FlockstepError | null = null;
   private isUsed = false;
 
   constructor(stream: 'stdout' | 'stderr') {
     this.stream = stream;
-    this.descriptor = stream === 'stdout' ? 1 : 2;
     this.name = stream === 'stdout' ? 'standard output' : 'standard error';
   }
 
@@ -52,41 +51,46 @@ export class DataStream {
   write(data: string | Uint8Array): Promise<void> {
     this.isUsed = true;
     return this.checked(() => {
-      const stream = process[this.stream];
+      const stream = streams[this.stream];
       // The reader of a pipe may write to the same terminal.
       if (stream instanceof Socket) endReadingLine();
-      if (stream instanceof Socket)
+      if (stream instanceof Socket || stream.fd === undefined)
         return new Promise((resolve, reject) => {
           stream.write(data, (error) => (error ? reject(error) : resolve()));
         });
       // Node's stream for files ignores a short write.
-      writeAllAt(this.descriptor, typeof data === 'string' ? Buffer.from(data) : data, null);
+      writeAllAt(stream.fd, typeof data === 'string' ? Buffer.from(data) : data, null);
       return Promise.resolve();
     });
   }
 
   /** As `write`, but a terminal that Ctrl-S has stopped does not block the event loop. */
   writeInBackground(bytes: Uint8Array): Promise<void> {
-    if (!process[this.stream].isTTY) return this.write(bytes);
-    return this.checked(() => writeAll(this.descriptor, bytes));
+    const { isTTY, fd } = streams[this.stream];
+    if (!isTTY || fd === undefined) return this.write(bytes);
+    return this.checked(() => writeAll(fd, bytes));
   }
 
   /** A file system may report a failed write only now. */
   sync(): Promise<void> {
     return this.checked(async () => {
-      if (this.isWrittenFile()) await syncData(this.descriptor);
+      const file = this.writtenFile();
+      if (file !== null) await syncData(file);
     });
   }
 
   close(): Promise<void> {
     return this.checked(async () => {
       await this.sync();
-      if (this.isWrittenFile()) closeSync(this.descriptor);
+      const file = this.writtenFile();
+      if (file !== null) closeSync(file);
     });
   }
 
-  private isWrittenFile(): boolean {
-    return this.isUsed && fstatSync(this.descriptor).isFile();
+  /** The descriptor, if data went to a regular file. */
+  private writtenFile(): number | null {
+    const { fd } = streams[this.stream];
+    return this.isUsed && fd !== undefined && fstatSync(fd).isFile() ? fd : null;
   }
 
   private async checked(operation: () => Promise<void>): Promise<void> {
@@ -103,7 +107,7 @@ export class DataStream {
   }
 }
 
-export const DATA = { stdout: new DataStream('stdout'), stderr: new DataStream('stderr') } as const;
+export const DATA = { stdout: new DataStream('stdout'), stderr: new DataStream('stderr') };
 
 /** Rejects if standard output cannot be written, which ends the command. */
 export const printData = (text: string | Uint8Array): Promise<void> => DATA.stdout.write(text);
@@ -126,18 +130,24 @@ export const printMessage = (text: string | Uint8Array): Promise<void> =>
   new Promise((resolve) => {
     if (typeof text === 'string' && text.endsWith('\n')) eraseReadingLine();
     else endReadingLine();
-    process.stderr.write(text, () => resolve());
+    streams.stderr.write(text, () => resolve());
   });
 
-/** A closed pipe must not end a master that has work to finish. */
-export const tolerateClosedPipes = (): void => {
-  process.stdout.on('error', () => {});
-  process.stderr.on('error', () => {});
+/** The first step of every command. It forgets the failures of an earlier command in this process. */
+export const beginOutput = (given: Streams): void => {
+  setStreams(given);
+  writeFailures.clear();
+  hasStoredRequest = false;
+  for (const name of ['stdout', 'stderr'] as const) {
+    DATA[name] = new DataStream(name);
+    // A closed pipe must not end a master that has work to finish.
+    given[name].on('error', () => {});
+  }
 };
 
 /** Undefined unless the stream is a terminal that knows its width. One that does not reports 0. */
 export const terminalColumns = (stream: 'stdout' | 'stderr'): number | undefined =>
-  (process[stream].isTTY && process[stream].columns) || undefined;
+  (streams[stream].isTTY && streams[stream].columns) || undefined;
 
 /** For what a user should know about a command that goes on. */
 export const printWarning = (text: string): void =>

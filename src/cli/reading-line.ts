@@ -1,6 +1,7 @@
 /** One line on a terminal that shows how far a command has read a large job. It leaves no trace. */
 import { readingProgress, type ReadingListener } from '../ports/reading-progress.ts';
 import { duration, sizeText } from '../words/words.ts';
+import { streams } from './streams.ts';
 
 /** The parts of a job that grow with its items. Polls of the other parts are no progress. */
 const GROWING =
@@ -73,8 +74,8 @@ export class ReadingLine implements ReadingListener {
 let shown: ReadingLine | null = null;
 
 export const beginReadingLine = (): void => {
-  if (!process.stderr.isTTY || process.env['TERM'] === 'dumb') return;
-  shown = new ReadingLine(process.stderr);
+  if (!streams.stderr.isTTY || process.env['TERM'] === 'dumb') return;
+  shown = new ReadingLine(streams.stderr);
   readingProgress.listener = shown;
 };
 

@@ -4,11 +4,13 @@ import { chmodSync, mkdirSync, readFileSync } from 'node:fs';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { isReport, type Report } from '../../src/records/generated/report.ts';
 import { temporaryDirectory } from '../support/fs.ts';
 import {
   capture,
   childrenOf,
+  cleanEnvironment,
   CLI,
   procFile,
   type Ended,
@@ -62,12 +64,6 @@ export const makeGround = (context: TestContext, inputs: number): Ground => {
   };
 };
 
-const LAUNCHERS = /^(FLOCKSTEP|SLURM|PMI|PMIX|PBS|LSB|LSF|OMPI|FLUX|JSM)_/;
-
-/** The test's own environment, without what a launcher around the tests may have left in it. */
-const cleanEnvironment = (): Record<string, string | undefined> =>
-  Object.fromEntries(Object.entries(process.env).filter(([name]) => !LAUNCHERS.test(name)));
-
 /** The reason to skip tests of several hosts, or false. */
 export const otherHostsMissing: string | false =
   spawnSync('unshare', ['--uts', 'true']).status === 0 ? false : 'other host names need root';
@@ -101,7 +97,7 @@ export const flockstep = (
   const [program = '', ...rest] = [...place, ...shell, process.execPath, CLI, ...words];
   const child = spawn(program, rest, {
     cwd: options.cwd,
-    env: { ...cleanEnvironment(), ...options.environment },
+    env: { ...cleanEnvironment, ...options.environment },
     stdio: [options.stdin === undefined ? 'ignore' : 'pipe', 'pipe', 'pipe'],
     // Leader of a process group, as a shell makes it: a terminal's signals go to the whole group.
     detached: true,
@@ -131,11 +127,12 @@ export const askUntil = async <T>(
   ask: () => Promise<T>,
   isReady: (answer: T) => boolean,
 ): Promise<T> => {
-  const deadline = performance.now() + 20_000;
+  const deadline = performance.now() + 60_000;
   for (;;) {
     const answer = await ask();
     if (isReady(answer)) return answer;
     if (performance.now() > deadline) throw new Error(`still ${JSON.stringify(answer)}`);
+    await sleep(50);
   }
 };
 

@@ -8,6 +8,7 @@ import { PROBE_TIMEOUT_MS_DEFAULT } from '../../records/limits.ts';
 import { printRecord } from '../output.ts';
 import type { Parsed } from '../flags/parse.ts';
 import { stopRequests } from '../stop-requests.ts';
+import { streams } from '../streams.ts';
 
 const SILENCE_MS_DEFAULT = 20_000;
 
@@ -34,6 +35,6 @@ export const doctor = async ({ operands: [dir = ''], values }: Parsed): Promise<
     kernel: `${type()} ${release()}`,
     elapsedMs: performance.now() - startedMs,
   });
-  const colour = wantsColour(process.env, process.stdout.isTTY);
+  const colour = wantsColour(process.env, streams.stdout.isTTY);
   return printRecord(record, values, () => doctorText(record, { colour }));
 };

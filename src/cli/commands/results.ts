@@ -20,6 +20,7 @@ import { fieldNamesOf, hasUnreadFields } from '../../job/results/fields.ts';
 import { columnsOf, mayNameField, terminalTraitsOf, type Column } from './results-columns.ts';
 import { ResultRecords } from '../../job/results/records.ts';
 import { csvText, jsonLines, linesText, tableText, type TableRow } from './results-text.ts';
+import { streams } from '../streams.ts';
 
 const COLUMNS_UNKNOWN = 80;
 const CHARACTERS_AT_ONCE = 64 * 1024;
@@ -91,7 +92,7 @@ const printRows = async <Row extends TableRow>(
   columns: readonly Column<Row>[],
   { csv = false, jsonl = false, raw = false }: FlagValues,
 ): Promise<void> => {
-  const isTerminal = process.stdout.isTTY;
+  const isTerminal = streams.stdout.isTTY;
   const rows = { [Symbol.iterator]: () => withProgress('formatting', table.rows) };
   const { samples = rows } = table;
   if (csv) await print(await csvText(rows, columns, { isTerminal, isRaw: raw, samples }));
@@ -167,7 +168,7 @@ export const results = async (parsed: Parsed): Promise<number> => {
     fields: readsFields,
   });
   const found = choose(listing, values);
-  const isTerminal = process.stdout.isTTY;
+  const isTerminal = streams.stdout.isTTY;
   const isForPeople = !csv && !jsonl;
   warnOfUnreadFields(found, records, values);
   const samples =

@@ -33,6 +33,7 @@ export const noteEndOfRun = (
 export const storeListingIfDue = async (): Promise<void> => {
   if (due === null) return;
   const { output, dir, quiet, timeoutMs } = due;
+  due = null;
   const child = spawnSelf(['results', `--output=${output}`, `--dir=${dir}`], {
     stdio: ['ignore', 'pipe', 'ignore'],
   });

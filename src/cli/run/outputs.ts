@@ -35,6 +35,7 @@ import {
 import type { SharedTerminal } from './terminal.ts';
 import { locksOfKind } from '../../ports/locks.ts';
 import type { LockKind } from '../../records/lock-kinds.ts';
+import { streams } from '../streams.ts';
 
 const WAITING_BYTES_MAX = 16 * 1024 * 1024;
 const NEWLINE = 0x0a;
@@ -217,7 +218,7 @@ export class Outputs {
         this.fail('print', storeError('read', ended[stream].file?.path ?? stream, error));
         return null;
       });
-      if (last !== null && process[stream].isTTY) isEnded = last === NEWLINE;
+      if (last !== null && streams[stream].isTTY) isEnded = last === NEWLINE;
     }
     return isEnded;
   }
@@ -227,7 +228,7 @@ export class Outputs {
     const { base64, file, bytes } = ended[stream];
     const name = ended.name ?? ended.item.slice(0, 12);
     const tag = this.requested.tag
-      ? Buffer.from(`${process[stream].isTTY ? printable(name) : name}\t`)
+      ? Buffer.from(`${streams[stream].isTTY ? printable(name) : name}\t`)
       : null;
     let last: number | null = null;
     let written = 0;
@@ -238,15 +239,15 @@ export class Outputs {
       written += chunk.length;
     };
     if (base64 !== '') await pass(Buffer.from(base64, 'base64'));
-    if (file !== null && process[stream].writable)
+    if (file !== null && streams[stream].writable)
       for await (const chunk of createReadStream(file.path)) await pass(chunk as Buffer);
     if (tag !== null && last !== null && last !== NEWLINE) {
       await DATA[stream].writeInBackground(Buffer.from('\n'));
       last = NEWLINE;
     }
-    if (written < bytes && process[stream].writable) {
+    if (written < bytes && streams[stream].writable) {
       const words = `${stream} had ${plural(bytes, 'byte')} and was cut; --max-output keeps more`;
-      const isLineOpen = process.stderr.isTTY && last !== NEWLINE;
+      const isLineOpen = streams.stderr.isTTY && last !== NEWLINE;
       await printMessage(`${isLineOpen ? '\n' : ''}flockstep: ${printable(name)}: ${words}\n`);
     }
     return last;

@@ -6,6 +6,7 @@ import { wantsColour } from '../../text/format.ts';
 import { CLEAR_LINE, Progress, progressMode, type ProgressMode } from '../../text/progress.ts';
 import { terminalColumns } from '../output.ts';
 import type { Settings } from './settings.ts';
+import { streams } from '../streams.ts';
 
 const COLUMNS_UNKNOWN = 80;
 
@@ -19,7 +20,7 @@ export class SharedTerminal {
   private readonly put: (text: string | Uint8Array) => void;
 
   constructor(
-    put: (text: string | Uint8Array) => void = (text) => void process.stderr.write(text),
+    put: (text: string | Uint8Array) => void = (text) => void streams.stderr.write(text),
   ) {
     this.put = put;
   }
@@ -52,12 +53,12 @@ export class SharedTerminal {
   }
 }
 
-export const hasColour = (): boolean => wantsColour(process.env, process.stderr.isTTY);
+export const hasColour = (): boolean => wantsColour(process.env, streams.stderr.isTTY);
 
 type ProgressFlags = Pick<Settings, 'progress' | 'quiet' | 'isVerbose' | 'isEmbedded'>;
 
 export const modeOf = ({ progress, quiet }: ProgressFlags): ProgressMode =>
-  progressMode(progress, { isTTY: process.stderr.isTTY, term: process.env['TERM'], quiet });
+  progressMode(progress, { isTTY: streams.stderr.isTTY, term: process.env['TERM'], quiet });
 
 export const progressOn = (
   terminal: SharedTerminal,

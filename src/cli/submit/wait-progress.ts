@@ -9,6 +9,7 @@ import { openText } from '../../words/words.ts';
 import { endReadingLine } from '../reading-line.ts';
 import { terminalColumns } from '../output.ts';
 import { awaitedText } from '../../text/steps.ts';
+import { streams } from '../streams.ts';
 
 const LINES_INTERVAL_MS = 10_000;
 const LISTING = 'the job is listing its inputs';
@@ -49,7 +50,7 @@ export class WaitProgress {
 
   constructor(wanted: 'auto' | ProgressMode, quiet: boolean) {
     this.mode = progressMode(wanted, {
-      isTTY: process.stderr.isTTY,
+      isTTY: streams.stderr.isTTY,
       term: process.env['TERM'],
       quiet,
     });
@@ -62,7 +63,7 @@ export class WaitProgress {
       if (this.warned.has(text)) continue;
       this.warned.add(text);
       this.finish();
-      process.stderr.write(`flockstep: warning: ${text}\n`);
+      streams.stderr.write(`flockstep: warning: ${text}\n`);
     }
   }
 
@@ -72,7 +73,7 @@ export class WaitProgress {
     this.bugs = bugs;
     if (count <= 0 || campaign?.newestBug === undefined || this.mode === 'none') return;
     this.finish();
-    process.stderr.write(`flockstep: ${newBugsText({ count, ...campaign.newestBug })}\n`);
+    streams.stderr.write(`flockstep: ${newBugsText({ count, ...campaign.newestBug })}\n`);
   }
 
   show(status: Status): void {
@@ -83,19 +84,19 @@ export class WaitProgress {
     const now = performance.now();
     if (this.mode === 'live') {
       const columns = terminalColumns('stderr') ?? COLUMNS_UNKNOWN;
-      process.stderr.write(`${CLEAR_LINE}${text.slice(0, columns - 1)}`);
+      streams.stderr.write(`${CLEAR_LINE}${text.slice(0, columns - 1)}`);
     } else if (
       this.mode === 'lines' &&
       facts !== this.shown &&
       now - this.shownAtMs >= LINES_INTERVAL_MS
     ) {
       this.shownAtMs = now;
-      process.stderr.write(`flockstep: ${text}\n`);
+      streams.stderr.write(`flockstep: ${text}\n`);
     } else return;
     this.shown = facts;
   }
 
   finish(): void {
-    if (this.mode === 'live' && this.shown !== '') process.stderr.write(CLEAR_LINE);
+    if (this.mode === 'live' && this.shown !== '') streams.stderr.write(CLEAR_LINE);
   }
 }
