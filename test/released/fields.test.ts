@@ -9,7 +9,7 @@ import { folder, rowsOf } from './support.ts';
 
 test('commands, agents and readResults give every released field', async (context) => {
   const fields: Fields = new Map();
-  await Promise.all(OUTPUTS.map((add) => add(context, fields)));
+  for (const add of OUTPUTS) await add(context, fields);
   assert.deepEqual(brokenFields(rowsOf('fields.txt'), fields), []);
 });
 

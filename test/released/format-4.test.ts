@@ -1,4 +1,4 @@
-/** What release 7f1ba5e stored besides results still holds: findings, pauses, cancellations and additions. */
+/** What the releases since format 4 stored besides results still holds: findings, pauses, cancellations and additions. */
 import assert from 'node:assert/strict';
 import { execFileSync, spawnSync } from 'node:child_process';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
@@ -7,10 +7,14 @@ import { describe, it, type TestContext } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { askUntil, flockstep, reportIn, type Running } from '../process/cli-helpers.ts';
 import { imitateSlurm } from '../process/imitated-slurm.ts';
+import { command } from '../support/command.ts';
 import { temporaryDirectory } from '../support/fs.ts';
 import { filesBelow, folder } from './support.ts';
 
-const JOBS = 'state-7f1ba5e.tgz';
+const RELEASES = [
+  { archive: 'state-7f1ba5e.tgz', steeredDone: 25, edges: 16 },
+  { archive: 'state-f8b0a56.tgz', steeredDone: 12, edges: 14 },
+] as const;
 const REQUESTS = 'state-7f1ba5e-requests.tgz';
 
 /** A master that ignored the pause would start a command within a fraction of this time. */
@@ -47,10 +51,11 @@ class Job {
     this.root = temporaryDirectory(context);
     this.path = join(this.root, name);
     execFileSync('tar', ['xzf', join(folder, archive), '-C', this.root]);
-    // The commands of the first archive call `sleep` once. This one records the item instead.
+    // The commands of RELEASES call `sleep` once. This one records the item instead.
     mkdirSync(join(this.root, 'first'));
     const record = `#!/bin/sh\necho "$FLOCKSTEP_ITEM" >>"${this.path}/ran"\n`;
-    if (archive === JOBS) writeFileSync(join(this.root, 'first/sleep'), record, { mode: 0o755 });
+    if (archive !== REQUESTS)
+      writeFileSync(join(this.root, 'first/sleep'), record, { mode: 0o755 });
     this.environment = { PATH: `${this.root}/first:${imitateSlurm(this.root).PATH}` };
     writeFileSync(join(this.path, 'ran'), '');
   }
@@ -75,7 +80,10 @@ class Job {
   }
 
   async print(line: string, expected = [0]): Promise<string> {
-    const { status, stdout, stderr } = await this.start(line).ended;
+    const { path: cwd, environment } = this;
+    const { status, stdout, stderr } = await (cwd.endsWith('/queued')
+      ? this.start(line).ended
+      : command(line.split(' '), { cwd, environment }));
     assert.ok(expected.includes(status ?? -1), `${line}: ${status}: ${stderr}`);
     return stdout;
   }
@@ -115,7 +123,7 @@ const itemsIn = (rows: readonly Row[], status: string): string[] =>
 
 const runSteered = (job: Job): Running =>
   job.start(
-    'run --each-line list --output out --member-ttl 5 --json -- sh -c',
+    'run --each-line list --output out --member-ttl 10 --json -- sh -c',
     ...['sleep 0.5; echo "did $1"', 'sh', '{}'],
   );
 
@@ -128,43 +136,48 @@ const checkSteered = async (job: Job, before: readonly Row[], run: Running): Pro
   await job.print('verify out/.flockstep --output out');
 };
 
-describe('jobs that release 7f1ba5e stored', { concurrency: 3 }, () => {
-  it('steered: a new run stays paused until `resume`, and keeps what was cancelled and added', async (context) => {
-    const job = new Job(context, JOBS, 'steered');
-    const { paused, items } = await job.status();
-    assert.deepEqual([paused, items.items, items.done, items.failed], [true, 62, 25, 1]);
-    const before = await job.rows();
-    const run = runSteered(job);
-    await job.resume(62);
-    await checkSteered(job, before, run);
-  });
+describe('jobs that the releases 7f1ba5e and f8b0a56 stored', { concurrency: 3 }, () => {
+  for (const { archive, steeredDone, edges } of RELEASES) {
+    it(`steered of ${archive}: a new run stays paused until resume, and keeps what was cancelled and added`, async (context) => {
+      const job = new Job(context, archive, 'steered');
+      const { paused, items } = await job.status();
+      assert.deepEqual([paused, items.items, items.done, items.failed], [true, 62, steeredDone, 1]);
+      const before = await job.rows();
+      const run = runSteered(job);
+      await job.resume(62);
+      await checkSteered(job, before, run);
+    });
 
-  it('steered: `resume` before the next run ends the pause too', async (context) => {
-    const job = new Job(context, JOBS, 'steered');
-    const before = await job.rows();
-    // Whether a request waits for the killed master is not promised; that it is stored is.
-    await job.print('resume out --answer-timeout 10', [0, 1]);
-    await checkSteered(job, before, runSteered(job));
-  });
+    it(`steered of ${archive}: resume before the next run ends the pause too`, async (context) => {
+      const job = new Job(context, archive, 'steered');
+      const before = await job.rows();
+      // Whether a request waits for the killed master is not promised; that it is stored is.
+      await job.print('resume out --answer-timeout 10', [0, 1]);
+      await checkSteered(job, before, runSteered(job));
+    });
 
-  it('campaign: it goes on with its coverage and its finding', async (context) => {
-    const job = new Job(context, JOBS, 'campaign');
-    const { campaign } = await job.status();
-    assert.deepEqual([campaign?.edges, campaign?.crashes], [16, 1]);
-    const [, id] = /^(\w{8}) +open +1 .* 4 bytes /m.exec(await job.print('findings out')) ?? [];
-    assert.match(await job.print(`findings out ${id}`), /^report: +none\ninput: .*\/crashes\//m);
-    const done = itemsIn(await job.rows(), 'done');
-    assert.equal(done.length, 10);
-    const line = 'explore --input in --output out --member-ttl 5 --json -- ../steps.sh {} {out}';
-    assert.deepEqual((await countsOf(job.start(line))).slice(1), [28, 28, 0, 0]);
-    assert.deepEqual([...done, ...job.lines('ran')].toSorted(), itemsIn(await job.rows(), 'done'));
-    const findings = (await job.rows('--findings')) as unknown as { path: string }[];
-    assert.deepEqual(
-      findings.map(({ path }) => readFileSync(path, 'utf8')),
-      ['abab'],
-    );
-    await job.print('verify out/.flockstep --output out');
-  });
+    it(`campaign of ${archive}: it goes on with its coverage and its finding`, async (context) => {
+      const job = new Job(context, archive, 'campaign');
+      const { campaign } = await job.status();
+      assert.deepEqual([campaign?.edges, campaign?.crashes], [edges, 1]);
+      const [, id] = /^(\w{8}) +open +1 .* 4 bytes /m.exec(await job.print('findings out')) ?? [];
+      assert.match(await job.print(`findings out ${id}`), /^report: +none\ninput: .*\/crashes\//m);
+      const done = itemsIn(await job.rows(), 'done');
+      assert.equal(done.length, 10);
+      const line = 'explore --input in --output out --member-ttl 10 --json -- ../steps.sh {} {out}';
+      assert.deepEqual((await countsOf(job.start(line))).slice(1), [28, 28, 0, 0]);
+      assert.deepEqual(
+        [...done, ...job.lines('ran')].toSorted(),
+        itemsIn(await job.rows(), 'done'),
+      );
+      const findings = (await job.rows('--findings')) as unknown as { path: string }[];
+      assert.deepEqual(
+        findings.map(({ path }) => readFileSync(path, 'utf8')),
+        ['abab'],
+      );
+      await job.print('verify out/.flockstep --output out');
+    });
+  }
 
   it('added: the next run takes the addition that was accepted, and not the other', async (context) => {
     const job = new Job(context, REQUESTS, 'added');
@@ -193,8 +206,12 @@ describe('jobs that release 7f1ba5e stored', { concurrency: 3 }, () => {
 
   it('every stored record can be inspected', async (context) => {
     for (const [archive, name] of [
-      [JOBS, 'steered'],
-      [JOBS, 'campaign'],
+      [RELEASES[0].archive, 'steered'],
+      [RELEASES[0].archive, 'campaign'],
+      [RELEASES[1].archive, 'steered'],
+      [RELEASES[1].archive, 'campaign'],
+      [RELEASES[1].archive, 'pipeline'],
+      [RELEASES[1].archive, 'python'],
       [REQUESTS, 'added'],
       [REQUESTS, 'queued'],
     ] as const) {
@@ -202,9 +219,9 @@ describe('jobs that release 7f1ba5e stored', { concurrency: 3 }, () => {
       const paths = filesBelow(join(job.path, 'out/.flockstep'))
         .map((path) => relative(job.path, path))
         .filter((path) => /\.(json|jsonl|ndjson)$/.test(path));
-      const { stdout } = await flockstep(context, ['inspect', '--json', ...paths], {
+      const { stdout } = await command(['inspect', '--json', ...paths], {
         cwd: job.path,
-      }).ended;
+      });
       const { files } = JSON.parse(stdout) as { files: { path: string; findings: string[] }[] };
       assert.deepEqual(
         files.map(({ path, findings }) => [path, findings]),

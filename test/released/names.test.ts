@@ -1,16 +1,20 @@
 /** Flags and exported names of the releases: lists beside this file. */
 import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { test } from 'node:test';
-import { flockstep } from '../process/cli-helpers.ts';
-import { rowsOf } from './support.ts';
+import { command as runCommand } from '../support/command.ts';
+import { missingCloudpickle, PACKAGE_PATH, PYTHON } from '../support/python.ts';
+import { folder, rowsOf } from './support.ts';
 
-test('every command accepts its released flags', async (context) => {
+test('every command accepts its released flags', async () => {
   const rows = rowsOf('flags.txt');
   const commands = new Set(rows.map(([command]) => command ?? ''));
-  assert.equal(commands.size, 24);
+  assert.equal(commands.size, 25);
   const accepted = async (command: string, words: readonly string[]): Promise<string> => {
     // With --help a command does nothing, but an unknown flag is refused before that.
-    const { status, stderr } = await flockstep(context, [command, ...words, '--help']).ended;
+    const { status, stderr } = await runCommand([command, ...words, '--help']);
     return status === 0 ? '' : stderr;
   };
   for (const command of commands) {
@@ -28,5 +32,16 @@ test('every released name is exported', async () => {
   const gone = rowsOf('exports.txt').filter(
     ([entry, name]) => !((name ?? '') in (packages[entry ?? ''] ?? {})),
   );
+  assert.deepEqual(gone, []);
+});
+
+test('the Python package keeps its names and parameters', { skip: missingCloudpickle }, () => {
+  // As a file, the script would import the old client beside it.
+  const today = execFileSync(PYTHON, ['-B', '-'], {
+    input: readFileSync(join(folder, 'names.py')),
+    cwd: PACKAGE_PATH,
+    encoding: 'utf8',
+  }).split('\n');
+  const gone = rowsOf('python-names.txt').filter((row) => !today.includes(row.join(' ')));
   assert.deepEqual(gone, []);
 });

@@ -5,10 +5,11 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { promisify } from 'node:util';
-import { readResults } from 'flockstep';
+import { openJob, readResults } from 'flockstep';
 import { startAgents } from '../process/agent-helpers.ts';
 import { begun, flockstep, makeGround, waitUntil } from '../process/cli-helpers.ts';
 import { imitateSlurm } from '../process/imitated-slurm.ts';
+import { command as runCommand } from '../support/command.ts';
 import { addValue, type Fields } from './fields.ts';
 import { filesBelow, folder } from './support.ts';
 
@@ -22,12 +23,12 @@ const COMMAND =
 type Print = (line: string, ...more: string[]) => Promise<string>;
 
 const printerIn =
-  (context: TestContext, cwd: string, environment = {}): Print =>
+  (cwd: string, environment = {}): Print =>
   async (line, ...more) => {
-    const { stdout, stderr } = await flockstep(context, [...line.split(' '), ...more], {
+    const { stdout, stderr } = await runCommand([...line.split(' '), ...more], {
       cwd,
       environment,
-    }).ended;
+    });
     assert.notEqual(stdout, '', `${line}: ${stderr}`);
     return stdout;
   };
@@ -45,7 +46,7 @@ const addHeading = (fields: Fields, path: string, text: string, separator: strin
 /** A job with a success, a failure and a crash. */
 const addNewJob = async (context: TestContext, fields: Fields): Promise<void> => {
   const { path } = makeGround(context, 0);
-  const print = printerIn(context, path);
+  const print = printerIn(path);
   writeFileSync(join(path, 'runs.csv'), 'end,size\nok,1\nexit,2\ncrash,3\n');
   const run = 'run --table runs.csv --output out --max-attempts 1 --joblog joblog --json -- sh -c';
   addValue(fields, 'run', JSON.parse(await print(run, COMMAND, 'sh', '{end}', '{out}')));
@@ -77,7 +78,7 @@ const READERS = [
 const addStoredJob = async (context: TestContext, fields: Fields): Promise<void> => {
   const { path } = makeGround(context, 0);
   execFileSync('tar', ['xzf', join(folder, 'state-e16a3be.tgz'), '-C', path]);
-  const print = printerIn(context, join(path, 'killed'));
+  const print = printerIn(join(path, 'killed'));
   for (const line of READERS)
     addValue(fields, line.split(' ')[0] ?? '', JSON.parse(await print(line, '--json')));
 };
@@ -99,18 +100,32 @@ const addReports = async (
 const addFormat4Jobs = async (context: TestContext, fields: Fields): Promise<void> => {
   const { path } = makeGround(context, 0);
   execFileSync('tar', ['xzf', join(folder, 'state-7f1ba5e.tgz'), '-C', path]);
-  const ofCampaign = printerIn(context, join(path, 'campaign'));
+  const ofCampaign = printerIn(join(path, 'campaign'));
   await addReports(fields, ofCampaign, 'campaign', [
-    'explore --input in --output out --member-ttl 5 -- ../steps.sh {} {out}',
+    'explore --input in --output out --member-ttl 10 -- ../steps.sh {} {out}',
     'status out',
   ]);
   addLines(fields, 'findings-jsonl', await ofCampaign('results out --findings --jsonl'));
   addHeading(fields, 'findings-csv', await ofCampaign('results out --findings --csv'), ',');
-  await addReports(fields, printerIn(context, join(path, 'interrupted')), 'stored', [
+  await addReports(fields, printerIn(join(path, 'interrupted')), 'stored', [
     ...['pause out', 'status out', 'why out', 'resume out', 'cancel --output out 9.txt'],
     ...['add --output out --input in', 'stop out', 'gc --output out --yes'],
     'gc --output out --retire --unfinished --yes',
   ]);
+};
+
+/** A step of a pipeline, the calls of a Python script, and the bugs of a campaign. */
+const addFormat5Jobs = async (context: TestContext, fields: Fields): Promise<void> => {
+  const { path } = makeGround(context, 0);
+  execFileSync('tar', ['xzf', join(folder, 'state-f8b0a56.tgz'), '-C', path]);
+  await addReports(fields, printerIn(join(path, 'campaign')), 'campaign', ['findings out']);
+  const ofPipeline = printerIn(join(path, 'pipeline'));
+  const step = 'run --from first --gather --output all';
+  await addReports(fields, ofPipeline, 'dry', [`${step} --dry-run -- ls`]);
+  await addReports(fields, ofPipeline, 'step', [`${step} -- ls`, 'status all']);
+  addLines(fields, 'python-jsonl', await printerIn(path)('results python/out --jsonl'));
+  const job = await openJob(join(path, 'pipeline/first'));
+  for await (const result of job.follow({ wait: false })) addValue(fields, 'follow', result);
 };
 
 /** A job with a master that answers. */
@@ -119,7 +134,7 @@ const addLiveJob = async (context: TestContext, fields: Fields): Promise<void> =
   const words = ['run', '--input', 'in', '--output', 'out', '--workers', '1', '--', ground.patient];
   const run = flockstep(context, words, { cwd: ground.path });
   await waitUntil(() => begun(ground) === 1, 'the first command');
-  await addReports(fields, printerIn(context, ground.path), 'live', [
+  await addReports(fields, printerIn(ground.path), 'live', [
     ...['pause out', 'cancel --output out 2.txt', 'add --output out --input in'],
     ...['resume out', 'stop out --now'],
   ]);
@@ -131,7 +146,7 @@ const addSubmittedJob = async (context: TestContext, fields: Fields): Promise<vo
   const { path } = makeGround(context, 1);
   for (const name of ['submitted', 'queue']) writeFileSync(join(path, name), '');
   const env = imitateSlurm(path);
-  const print = printerIn(context, path, env);
+  const print = printerIn(path, env);
   const submit = 'submit --input in --output out -- cat';
   await addReports(fields, print, 'queued', [
     ...[submit, 'status out', 'pause out', 'status out', 'why out', 'resume out'],
@@ -169,6 +184,7 @@ export const OUTPUTS = [
   addStoredJob,
   addAgent,
   addFormat4Jobs,
+  addFormat5Jobs,
   addLiveJob,
   addSubmittedJob,
 ];

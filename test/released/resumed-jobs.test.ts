@@ -51,6 +51,7 @@ const FORMAT_1 = { archive: 'state-818a2a4.tgz', words: ofDirectory };
 const FORMAT_2 = { archive: 'state-e16a3be.tgz', words: ofDirectory };
 const FORMAT_3 = { archive: 'state-e09b61c.tgz', words: ofDirectory };
 const FORMAT_4 = { archive: 'state-7f1ba5e.tgz', words: ofDirectory };
+const FORMAT_5 = { archive: 'state-f8b0a56.tgz', words: ofDirectory };
 
 const ofTable = ({ inputs }: Place): string[] => [
   ...['--table', `${inputs}runs.csv`, '--results', 'table'],
@@ -87,6 +88,11 @@ const JOBS: readonly StoredJob[] = [
   { ...FORMAT_4, name: 'killed', finished: 8, done: 54, failed: 6 },
   { ...FORMAT_4, name: 'table', words: ofTable, finished: 8, done: 60, failed: 0 },
   { ...FORMAT_4, name: 'tree', words: ofTree, finished: 10, done: 63, failed: 0 },
+  { ...FORMAT_5, name: 'finished', finished: 40, done: 36, failed: 4 },
+  { ...FORMAT_5, name: 'interrupted', finished: 20, done: 54, failed: 6 },
+  { ...FORMAT_5, name: 'killed', finished: 15, done: 54, failed: 6 },
+  { ...FORMAT_5, name: 'table', words: ofTable, finished: 14, done: 60, failed: 0 },
+  { ...FORMAT_5, name: 'tree', words: ofTree, finished: 14, done: 63, failed: 0 },
 ];
 
 interface Relocation {
@@ -174,7 +180,7 @@ const resume = async (context: TestContext, job: StoredJob, move: Relocation): P
   const first = relativeTo(join(root, 'first', job.name));
   const names = job.stdin === undefined ? [] : readdirSync(join(first.cwd, 'in')).toSorted();
   const run = (place: Place): Running => {
-    const options = ['--output', place.output, '--workers', '2', '--member-ttl', '5', '--json'];
+    const options = ['--output', place.output, '--workers', '2', '--member-ttl', '10', '--json'];
     return flockstep(context, ['run', ...options, ...job.words(place)], {
       cwd: place.cwd,
       environment: { PATH: `${root}/bin:${process.env['PATH']}` },

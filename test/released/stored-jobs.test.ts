@@ -10,6 +10,7 @@ import { basename, dirname, join, relative } from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
 import { isReport } from 'flockstep';
 import { flockstep, reportIn, type Ended } from '../process/cli-helpers.ts';
+import { command } from '../support/command.ts';
 import {
   contentIn,
   filesBelow,
@@ -50,7 +51,9 @@ const open = (context: TestContext, name: string): StoredJob => {
   execFileSync('tar', ['xzf', join(folder, ARCHIVES[name] ?? ''), '-C', ground, 'cmd.sh', name]);
   const path = join(ground, name);
   const run = (words: readonly string[], stdin?: string): Promise<Ended> =>
-    flockstep(context, words, { cwd: path, ...(stdin === undefined ? {} : { stdin }) }).ended;
+    words[0] === 'run'
+      ? flockstep(context, words, { cwd: path, stdin: stdin ?? '' }).ended
+      : command(words, { cwd: path });
   return {
     path,
     output: join(path, 'out'),
@@ -176,7 +179,7 @@ describe('jobs that release 818a2a4 stored', { concurrency: 2 }, () => {
     const before = publishedFiles(job);
     assert.equal(before.size, 21);
     // The dead are waited for until this time is over.
-    await checkRun(job, await runAgain(job, ['--member-ttl', '5']), [54, 6]);
+    await checkRun(job, await runAgain(job, ['--member-ttl', '10']), [54, 6]);
     checkKept(before, job);
   });
 
@@ -281,10 +284,7 @@ describe('jobs that release 818a2a4 stored', { concurrency: 2 }, () => {
     const told = async (secret: string): Promise<string[]> => {
       writeFileSync(key, secret, { mode: 0o600 });
       const words = ['inspect', '--json', '--cluster-key', key];
-      const { stdout } = await flockstep(context, [
-        ...words,
-        join(folder, 'register-with-calls.txt'),
-      ]).ended;
+      const { stdout } = await command([...words, join(folder, 'register-with-calls.txt')]);
       const [file] = (JSON.parse(stdout) as { files: { facts: Fact[] }[] }).files;
       return (file?.facts ?? []).filter(({ name }) => name === 'rings').map(({ text }) => text);
     };
