@@ -82,7 +82,8 @@ const read = <T extends { digest: string }>(
 
 const placeOf = ({ root }: RealDirectory): Pick<Submission, 'path' | 'inode'> => ({
   path: root,
-  inode: `${statSync(root, { bigint: true }).ino}`,
+  // Node reports a number of 2^63 or more, as on GlusterFS and BeeGFS, as a negative one.
+  inode: `${BigInt.asUintN(64, statSync(root, { bigint: true }).ino)}`,
 });
 
 /** The file system of a path, or of the nearest directory above it that exists. */

@@ -185,7 +185,7 @@ export const isListed = (
   type: 'FLOCK' | 'POSIX' = 'FLOCK',
 ): boolean => {
   const { major, minor } = deviceNumbers(file.device);
-  const place = `${hex(major)}:${hex(minor)}:${file.inode}`;
+  const place = `${hex(major)}:${hex(minor)}:${BigInt.asUintN(64, file.inode)}`;
   return listing
     .split('\n')
     .map((line) => line.split(/\s+/))
