@@ -12,7 +12,7 @@ from typing import Any
 from ._fingerprint import Fingerprint, combine, sharing_in
 from ._pickling import DEFINITIONS, MainVariables, dumps, dumps_with_scope, module_of
 from ._sources import source_digests
-from ._store import Store, plain_json
+from ._store import Store, name_of, plain_json
 
 NAME_CHARACTERS_MAX = 160
 ADDRESS = re.compile(r" at 0x[0-9a-fA-F]+")
@@ -69,41 +69,42 @@ class Functions:
     def __init__(self, store: Store, initializer: Any, initargs: tuple[Any, ...]) -> None:
         self.store = store
         self.context = Fingerprint().of(initargs)
-        self._files: dict[bytes, str] = {}
+        self._stored: set[str] = set()
         self._initializer: str | None = None
         self._initializer_version = b""
         self._initializer_modules: set[str] = set()
         if initializer is not None:
             start, used = functools.partial(initializer, *initargs), Fingerprint()
             identity = used.of(start)
-            version, self._initializer = self.save(start, identity, used, is_initializer=True)
-            self._initializer_version = identity + version
+            version, self._initializer = self.save(start, used, is_initializer=True)
+            self._initializer_version = identity + used.with_namesakes(version, start)
             self._initializer_modules = used.modules
 
     def save(
-        self, function: Any, identity: bytes, used: Fingerprint, is_initializer: bool = False
+        self, function: Any, used: Fingerprint, is_initializer: bool = False
     ) -> tuple[bytes, str]:
         """Returns the version of all that is `used`, and the name of the function's record."""
         code = used.version()
         sources = source_digests(used.modules | self._initializer_modules)
         directory = os.path.relpath(os.getcwd(), self.store.project)
         parts = [code, used.of((directory, sorted(sources.items()))), self._initializer_version]
-        version = combine("version", parts)
-        key = identity + version + os.getcwdb()
-        if key not in self._files:
-            if not is_initializer and not isinstance(function, DEFINITIONS):
-                # A call may change a partial's arguments or a method's object, so each gets a copy.
-                function = dumps_with_scope(function)
-            record = {
-                "python": sys.version_info[:2],
-                "directory": os.getcwd(),
-                "path": [os.path.abspath(folder) for folder in sys.path],
-                "sources": sources,
-                "initializer": self._initializer,
-                "pickle": dumps((function, main_definitions(used)), MainVariables()),
-            }
-            self._files[key] = self.store.write(pickle.dumps(record, 4))
-        return version, self._files[key]
+        if not is_initializer and not isinstance(function, DEFINITIONS):
+            # A call may change a partial's arguments or a method's object, so each gets a copy.
+            function = dumps_with_scope(function)
+        record = {
+            "python": sys.version_info[:2],
+            "directory": os.getcwd(),
+            "path": [os.path.abspath(folder) for folder in sys.path],
+            "sources": sources,
+            "initializer": self._initializer,
+            "pickle": dumps((function, main_definitions(used)), MainVariables()),
+        }
+        # A record is known by its content, because different functions can share a fingerprint.
+        content = pickle.dumps(record, 4)
+        name = name_of(content)
+        if name not in self._stored:
+            self._stored.add(self.store.write(content))
+        return combine("version", parts), name
 
 
 def main_definitions(used: Fingerprint) -> dict[str, Any]:
@@ -133,8 +134,9 @@ class Calls:
         if key not in self._saved:
             used.definitions.update(self._used.definitions)
             used.modules.update(self._used.modules)
-            self._saved[key] = (*self._functions.save(self._function, self._identity, used), used)
-        version, record, _ = self._saved[key]
+            self._saved[key] = (*self._functions.save(self._function, used), used)
+        version, record, used = self._saved[key]
+        version = used.with_namesakes(version, (self._function, args, kwargs))
         plain = None if kwargs else plain_json(list(args))
         return {
             "name": name_of_call(self._function, args, kwargs),

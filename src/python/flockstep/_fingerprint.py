@@ -7,10 +7,11 @@ would carry, without those.
 A function or class enters a digest only by its name. Its code and the globals that it uses make
 the *version*, so that an edit can be told from another call. A lambda has no name, so all of it
 enters the digest, as do the variables that a nested function has captured, and the attributes of
-a nested class.
+a nested class. Where different functions share a name, the version also says which stands where.
 """
 from __future__ import annotations
 
+import collections
 import dis
 import enum
 import functools
@@ -83,7 +84,11 @@ def copied_variables(module: types.ModuleType) -> list[tuple[str, object]]:
 class Fingerprint:
     """Digests values, and collects the definitions and modules that they depend on."""
 
-    def __init__(self) -> None:
+    def __init__(self, by_code: frozenset[int] = frozenset()) -> None:
+        """The definitions with the ids `by_code` enter digests as lambdas do."""
+        self._by_code = by_code
+        self._namesakes: frozenset[int] = frozenset()
+        self._accessors: set[int] = set()
         self.definitions: dict[int, Any] = {}
         self.modules: set[str] = set()
         # Holds each value too, because the id of a freed object is used again.
@@ -115,7 +120,26 @@ class Fingerprint:
             for key, definition in list(self.definitions.items()):
                 if key not in digests:
                     digests[key] = self.of((definition.__qualname__, self._body(definition)))
+        self._namesakes = self._find_namesakes(digests)
         return combine("version", sorted(set(digests.values())))
+
+    def with_namesakes(self, version: bytes, value: object) -> bytes:
+        """Adds the places of same-named functions in `value` to its version. Follows `version`."""
+        if not self._namesakes:
+            return version
+        exact = Fingerprint(self._namesakes)
+        return combine("version", [version, exact.of(value), exact.version()])
+
+    def _find_namesakes(self, bodies: dict[int, bytes]) -> frozenset[int]:
+        """The ids of the definitions that have the digest of another, but not its body."""
+        groups = collections.defaultdict(list)
+        for key in bodies:
+            definition = self.definitions[key]
+            # Properties and dataclasses give their functions one name, and each a fixed place.
+            if key not in self._accessors and "__create_fn__" not in definition.__qualname__:
+                groups[self.of(definition)].append(key)
+        mixed = [keys for keys in groups.values() if len({bodies[key] for key in keys}) > 1]
+        return frozenset(key for keys in mixed for key in keys)
 
     def _of_object(self, value: Any) -> bytes:
         kind = type(value)
@@ -142,6 +166,8 @@ class Fingerprint:
             return "cached property", value.func
         if type(value) is typing.TypeVar:
             return "type variable", repr(value)
+        if isinstance(value, property):
+            self._accessors.update(map(id, (value.fget, value.fset, value.fdel)))
         reducer = cloudpickle.CloudPickler.dispatch_table.get(type(value))
         reduced = reducer(value) if reducer else value.__reduce_ex__(4)
         if isinstance(reduced, str):
@@ -156,7 +182,7 @@ class Fingerprint:
         if not is_copied(module) or (isinstance(value, type) and value.__module__ == "builtins"):
             self.modules.add(value.__module__)
             return name
-        if value.__name__ == "<lambda>":
+        if value.__name__ == "<lambda>" or id(value) in self._by_code:
             return (*name, self._body(value))
         self.definitions[id(value)] = value
         if module is not None:
