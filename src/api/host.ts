@@ -69,6 +69,7 @@ import { SpareHost } from '../workers/host-process.ts';
 import type { Devices } from '../workers/devices.ts';
 import type { PinOptions } from '../workers/pinning.ts';
 import { programFiles, setupAsProgram } from '../workers/command/programs.ts';
+import { namesFile } from '../inputs/named-files.ts';
 import { realVersions } from '../inputs/versions.ts';
 import { presentPrograms } from '../work/attempt-versions.ts';
 import { HostedWorkerPool, type PoolOptions } from '../workers/pool.ts';
@@ -312,7 +313,7 @@ export const corpusOptions = async (
     );
   // With a chosen placeholder, braces name no column.
   const command = options.placeholder === undefined ? options.command : [];
-  const onValues = shellSyntaxWarner(options, (text) => log.warn({}, text));
+  const onValues = shellSyntaxWarner(options, namesFile, (text) => log.warn({}, text));
   const values = host.values
     ? new Values(host.values, {
         command,
@@ -326,7 +327,7 @@ export const corpusOptions = async (
   if ((options.rank ?? 0) === 0) await values?.check();
   return {
     directory,
-    ...(step && { step: stepSource(step, directory, options, log) }),
+    ...(step && { step: stepSource(step, directory, options, log, namesFile) }),
     output,
     input: inputSources(host.input, host.nullSeparated, host.copies),
     patterns: { include: host.include ?? [], exclude: host.exclude ?? [] },

@@ -16,17 +16,17 @@
  * literal `{}` chooses another placeholder (-I). Replaced text is not scanned again, so a file
  * called `{id}` is safe.
  *
- * In the script of `sh -c`, a path is quoted for its place (`shell/`). Values are inserted as
- * they are, because a value may be a list of arguments.
+ * In the script of `sh -c`, a path is quoted for its place (`shell/`), and so is a value that
+ * names an existing file. Other values are inserted as they are, because they may be lists of arguments.
  *
  * workers/command/check.ts checks whether the program exists.
  */
 import type { Parameters } from '../records/items/item.ts';
 import { valuesOf, variablesOf } from '../records/items/values.ts';
 import { shortened } from '../words/error-text.ts';
-import { holdsSyntax, limitAgainst, quoted, type Limit } from './shell/quoting.ts';
+import { holdsSyntax, limitAgainst, quoted, type Limit, type Place } from './shell/quoting.ts';
 import { bytesOfText, escapeRawBytes, hasRawBytes } from '../words/bytes.ts';
-import { parseCommand, slotsIn, type CommandSource, type Slot } from './template.ts';
+import { parseCommand, slotsIn, type Argument, type CommandSource, type Slot } from './template.ts';
 
 export interface CommandValues {
   /** The input's path on this host, or the text of an item of values. */
@@ -170,8 +170,38 @@ const isValue = ({ word }: Slot, { parameters, from }: CommandValues): boolean =
   (from === undefined || (word !== '' && !Object.hasOwn(PARTS, word))) &&
   valuesOf(parameters).length > 0;
 
+/** Whether a value is the path of an existing file. */
+export type NamesFile = (value: string) => boolean;
+
+/** The values of which `{word}` gives the whole or a part, in the order of its replacement. */
+const wholeValuesOf = (word: string, values: CommandValues): readonly string[] => {
+  const whole = parameterOf(values, word) === undefined ? PART.exec(word)?.[1] : word;
+  return replacementOf(whole ?? word, values) ?? [];
+};
+
+/** Joins the texts for a place in a script, with the paths quoted. Returns a limit that refuses one. */
+const inScript = (
+  texts: readonly string[],
+  slot: Slot,
+  place: Place,
+  isPath: (at: number) => boolean,
+): string | Limit => {
+  const words: string[] = [];
+  for (const [at, text] of texts.entries()) {
+    const asPath = limitAgainst(text, place) ?? quoted(text, place) ?? slot.text;
+    // Most texts need no quotes, and so no request to the file server.
+    const word = asPath === text || isPath(at) ? asPath : text;
+    if (typeof word !== 'string') return word;
+    words.push(word);
+  }
+  return words.join(' ');
+};
+
 /** Parses a command, and returns the function that expands it for an item. */
-export const commandExpander = (source: CommandSource): ((values: CommandValues) => Expansion) => {
+export const commandExpander = (
+  source: CommandSource,
+  namesFile: NamesFile = () => false,
+): ((values: CommandValues) => Expansion) => {
   const parsed = parseCommand(source);
   return (values) => {
     const argv: string[] = [];
@@ -183,11 +213,12 @@ export const commandExpander = (source: CommandSource): ((values: CommandValues)
         isNamed ||= texts !== undefined;
         if (typeof part === 'string') words[0] += part;
         else if (texts === undefined) words[0] += part.text;
-        else if (part.place !== null && !isValue(part, values)) {
-          const [path = ''] = texts;
-          const limit = limitAgainst(path, part.place);
-          if (limit !== undefined) return { refusal: refusalOf(part, limit) };
-          words[0] += quoted(path, part.place) ?? part.text;
+        else if (part.place !== null && (parts.length > 1 || !isValue(part, values))) {
+          const isPath = (at: number): boolean =>
+            !isValue(part, values) || namesFile(wholeValuesOf(part.word, values)[at] ?? '');
+          const text = inScript(texts, part, part.place, isPath);
+          if (typeof text !== 'string') return { refusal: refusalOf(part, text) };
+          words[0] += text;
         } else if (parts.length === 1) words = [...texts];
         else words[0] += texts.join(' ');
       }
@@ -200,30 +231,49 @@ export const commandExpander = (source: CommandSource): ((values: CommandValues)
 const refusalOf = ({ text }: Slot, { where, remedy = safeForm }: Limit): string =>
   `not run: ${text} stands ${where}, and this path cannot be quoted there; ${remedy(text)}`;
 
+/** Whether the script builds a file name from the slot at `at`, as `>{}`, `in/{}` and `{}.txt` do. */
+const isInFileName = (parts: Argument, at: number): boolean => {
+  const [before, after] = [parts[at - 1], parts[at + 1]];
+  return (
+    (typeof before === 'string' && /(?:[<>] *|\/)$/.test(before)) ||
+    (typeof after === 'string' && /^[\w./-]/.test(after))
+  );
+};
+
 /**
  * Returns a function to be called with the values of each item. It calls `warn` for the first
- * value that a shell would interpret.
+ * unquoted value that a shell would interpret, or would split within a file name.
  */
 export const shellSyntaxWarner = (
   source: CommandSource,
+  namesFile: NamesFile,
   warn: (text: string) => void,
   from?: CommandValues['from'],
 ): ((parameters: Parameters) => void) => {
   // If a placeholder is the whole script, its values are meant as code.
   const partial = parseCommand(source).filter((parts) => parts.length > 1);
-  let slots = slotsIn(partial).filter(({ place }) => place !== null);
+  let slots = partial.flatMap((parts) =>
+    parts.flatMap((part, at) =>
+      typeof part === 'string' || part.place === null
+        ? []
+        : [{ ...part, place: part.place, isName: isInFileName(parts, at) }],
+    ),
+  );
   return (parameters) => {
-    for (const { text, word, place } of slots) {
-      const value =
-        replacementOf(word, { path: '', id: '', out: '', parameters, from })?.join(' ') ?? '';
-      if (place === null || !holdsSyntax(value, place)) continue;
-      const shown = shortened(escapeRawBytes(value), VALUE_BYTES_SHOWN, 'beginning');
-      warn(
-        `the shell reads the value ${shown} of ${text} as code; if it is text, ${safeForm(text)}`,
-      );
-      slots = [];
-      return;
-    }
+    const values = { path: '', id: '', out: '', parameters, from };
+    for (const { text, word, place, isName } of slots)
+      for (const [at, value] of (replacementOf(word, values) ?? []).entries()) {
+        const isCode = holdsSyntax(value, place);
+        const isSplit = isName && place.quoting === 'bare' && /[ \t]/.test(value);
+        if (!(isCode || isSplit) || namesFile(wholeValuesOf(word, values)[at] ?? '')) continue;
+        const shown = shortened(escapeRawBytes(value), VALUE_BYTES_SHOWN, 'beginning');
+        const reading = isCode ? 'code' : 'several words';
+        warn(
+          `the shell reads the value ${shown} of ${text} as ${reading}; if it is text, ${safeForm(text)}`,
+        );
+        slots = [];
+        return;
+      }
   };
 };
 

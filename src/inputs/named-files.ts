@@ -7,9 +7,11 @@
  * To see that a command writes a file takes a second stat, before its start. That is spent on the
  * first commands, on one after each look, and on the columns in which a written file was found.
  */
-import { readdirSync, type BigIntStats } from 'node:fs';
+import { lstatSync, readdirSync, type BigIntStats } from 'node:fs';
 import { cachedStatus, freshStatus } from '../fs/status.ts';
 import type { FilesOfCommand } from '../ports/inputs.ts';
+import { errnoOf } from '../records/errors.ts';
+import { isOfFileSystem } from '../records/file-failure.ts';
 import type { NamedFile, Parameters } from '../records/items/item.ts';
 import { valuesOf } from '../records/items/values.ts';
 import { HOST_PATH_BYTES_MAX } from '../records/limits.ts';
@@ -30,6 +32,18 @@ const namedFileOf = (name: string, status: BigIntStats | null): NamedFile | null
 /** The file as it is now, also if another host has just changed it. */
 export const namedFileNow = (name: string): NamedFile | null =>
   namedFileOf(name, freshStatus(bytesOfText(name)));
+
+/**
+ * Directories and dangling links count too. So does a name that a failing server cannot look up,
+ * because a path that a shell splits can overwrite another file.
+ */
+export const namesFile = (value: string): boolean => {
+  try {
+    return lstatSync(bytesOfText(value), { throwIfNoEntry: false }) !== undefined;
+  } catch (error) {
+    return isOfFileSystem(errnoOf(error) ?? '');
+  }
+};
 
 export class NamedFiles {
   private readonly clocks = new FileClocks();

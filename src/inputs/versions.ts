@@ -1,7 +1,7 @@
 /** Implements VersionsPort on real files. */
 import type { VersionsPort } from '../ports/inputs.ts';
 import type { Program } from '../records/record-kinds.ts';
-import { NamedFiles, namedFileNow } from './named-files.ts';
+import { NamedFiles, namedFileNow, namesFile } from './named-files.ts';
 import { ProgramWatch } from './program-watch.ts';
 
 /**
@@ -29,5 +29,6 @@ export const realVersions = (
     forget: () => (made = undefined),
     beginFiles: (parameters) => files.begin(parameters),
     namedFileNow,
+    namesFile,
   };
 };

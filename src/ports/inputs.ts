@@ -146,7 +146,7 @@ export type LaidOut =
       readonly path: string;
       /** Words that must precede the command. */
       readonly prefix: readonly string[];
-      /** Call this after the command. Resolves to the cause of a failure if an input was changed. */
+      /** Call this after the command. Resolves to the cause of a failure if it has changed an input or read a cut one. */
       readonly findDamage: () => Promise<string | null>;
     }
   | { readonly refusal: string };
@@ -233,4 +233,6 @@ export interface VersionsPort {
   readonly setUp?: Promise<void>;
   /** Bypasses this host's cache. Null unless the name is that of a regular file. */
   readonly namedFileNow: (name: string) => NamedFile | null;
+  /** Whether a value is the path of an existing file of any kind. */
+  readonly namesFile: (value: string) => boolean;
 }

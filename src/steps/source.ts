@@ -1,5 +1,5 @@
 /** Connects the scan and the input directories of a step to a master's input port. */
-import { shellSyntaxWarner, suspectPlaceholders } from '../command/expansion.ts';
+import { shellSyntaxWarner, suspectPlaceholders, type NamesFile } from '../command/expansion.ts';
 import type { CommandSource } from '../command/template.ts';
 import { openCoordinationForReading } from '../fs/open.ts';
 import type { StepSource } from '../ports/inputs.ts';
@@ -11,8 +11,12 @@ import { StepScan } from './step-inputs.ts';
 import type { Step } from './step.ts';
 import { valuesOf } from '../records/items/values.ts';
 
-const valuesChecker = (source: CommandSource, log: Log): ((parameters: Parameters) => void) => {
-  const warnOfSyntax = shellSyntaxWarner(source, (text) => log.warn({}, text), []);
+const valuesChecker = (
+  source: CommandSource,
+  log: Log,
+  namesFile: NamesFile,
+): ((parameters: Parameters) => void) => {
+  const warnOfSyntax = shellSyntaxWarner(source, namesFile, (text) => log.warn({}, text), []);
   let hasChecked = source.placeholder !== undefined;
   return (parameters) => {
     warnOfSyntax(parameters);
@@ -33,8 +37,9 @@ export const stepSource = (
   dir: string,
   source: CommandSource,
   log: Log,
+  namesFile: NamesFile,
 ): StepSource => {
-  const onValues = valuesChecker(source, log);
+  const onValues = valuesChecker(source, log, namesFile);
   const placeOf = (epoch: string): ListPlace => ({
     directory: openCoordinationForReading(dir),
     epoch,

@@ -16,10 +16,10 @@ export type AssignmentBuilder = (
 ) => Assignment | { readonly refusal: string };
 
 export const assignmentBuilder = (
-  { corpus, options, pool, workload }: WorkContext,
+  { corpus, options, pool, versions, workload }: WorkContext,
   admission: Admission | null,
 ): AssignmentBuilder => {
-  const expand = commandExpander(options);
+  const expand = commandExpander(options, versions?.port.namesFile);
   const bytesMax = options.outputBytesMax;
   return (lease, { path, prefix }, out) => {
     const scratch = pool.scratch?.() ?? null;

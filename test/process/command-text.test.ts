@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { command as runCommand } from '../support/command.ts';
 import { golden } from '../support/golden.ts';
 import { flockstep, makeGround, reportIn } from './cli-helpers.ts';
 import { printedIn } from './job-files.ts';
@@ -38,6 +39,22 @@ test('a script gets odd names as text, and the dry run and the job log show it',
     logged.map((line) => line.split('\t').at(-1) ?? '').toSorted(),
     dry.stdout.trimEnd().split('\n').toSorted(),
   );
+});
+
+test('a value that names a file is one word in a script, and empties no other file', async (t) => {
+  const { input: cwd } = makeGround(t, 0);
+  const names = ['day', 'day one', 'day (2)'];
+  for (const name of names) writeFileSync(join(cwd, name), 'b\na\n');
+  const words = ['--', 'sh', '-c', 'sort {} >{}.sorted', ':::', ...names];
+  const dry = await runCommand(['run', '--dry-run', ...words], { cwd });
+  assert.ok(dry.stdout.includes(String.raw`>'\''day one'\''.sorted`), dry.stdout);
+  const { status, stderr } = await runCommand(['run', ...words], { cwd });
+  assert.equal(status, 0, stderr);
+  assert.doesNotMatch(stderr, /warning/);
+  for (const name of names) {
+    assert.equal(readFileSync(join(cwd, name), 'utf8'), 'b\na\n');
+    assert.equal(readFileSync(join(cwd, `${name}.sorted`), 'utf8'), 'a\nb\n');
+  }
 });
 
 test('bytes that are not UTF-8 reach commands through several masters', async (t) => {

@@ -260,11 +260,35 @@ test('a chosen placeholder is part of the identity of a command', () => {
   assert.equal(new Set(digests).size, 3);
 });
 
+const namesFile = (value: string): boolean => ['d/day one.txt', 'a&b'].includes(value);
+
+test('a value that names a file is quoted as a path, with its parts', () => {
+  const scriptOf = (script: string, values: readonly string[], exists = namesFile): string => {
+    const parameters = values.map((value, at) => ({ name: `${at + 1}`, value }));
+    const expander = commandExpander({ command: ['sh', '-c', script] }, exists);
+    const expansion = expander({ path: '', id: '', out: '', parameters });
+    return 'argv' in expansion ? (expansion.argv[2] ?? '') : expansion.refusal;
+  };
+  for (const [script, expected] of [
+    ['sort {1} >{1}.sorted', "sort 'd/day one.txt' >'d/day one.txt'.sorted"],
+    ['sort {2} "{1}" >{1/.}', `sort -n -r "d/day one.txt" >'day one'`],
+    ['sort {}', "sort 'd/day one.txt' -n -r"],
+    ['echo {.}', "echo 'd/day one' -n -r"],
+    ['{1}', 'd/day one.txt'],
+  ] as const)
+    assert.equal(scriptOf(script, ['d/day one.txt', '-n -r']), expected);
+  assert.match(scriptOf('eval cat {}', ['a&b']), /^not run: /);
+  assert.equal(scriptOf('eval cat {}', ['a&c']), 'eval cat a&c');
+  assert.equal(scriptOf('cat {}', ['plain.txt'], assert.fail), 'cat plain.txt');
+});
+
 test('values are inserted as they are, with one warning if one holds shell syntax', (t) => {
   const warningsFor = (script: string, values: readonly string[]): string[] => {
     const warnings: string[] = [];
-    const see = shellSyntaxWarner({ command: ['sh', '-c', script, 'sh', '{}'] }, (text) =>
-      warnings.push(text),
+    const see = shellSyntaxWarner(
+      { command: ['sh', '-c', script, 'sh', '{}'] },
+      namesFile,
+      (text) => warnings.push(text),
     );
     for (const value of values) see([{ name: '1', value }]);
     return warnings;
@@ -275,6 +299,10 @@ test('values are inserted as they are, with one warning if one holds shell synta
   assert.equal(warningsFor('cc "{}"', ['$x']).length, 1);
   for (const script of ['cc "$1"', '{}', "cc '{}'", 'cc "{}"'])
     assert.deepEqual(warningsFor(script, ['a;b']), [], script);
+  assert.deepEqual(warningsFor('cat {} >{.}.txt', ['a&b', 'd/day one.txt']), []);
+  for (const script of ['cat in/{}', 'cat {}_1.fq', 'date > {}'])
+    assert.match(warningsFor(script, ['day two']).join(), /as several words/, script);
+  assert.deepEqual(warningsFor('cat "in/{}"', ['day two']), []);
   const parameters = [{ name: '1', value: '-O2 *.c' }];
   const expander = commandExpander({ command: ['sh', '-c', 'cc {} -o {out}/a'] });
   assert.deepEqual(expander({ path: '', id: '', out: '/o ut', parameters }), {

@@ -59,6 +59,7 @@ test('quick commands share one look, which comes after their end', async () => {
       };
     },
     namedFileNow: () => null,
+    namesFile: () => false,
   };
   let marks = 0;
   const recorder = new VersionRecorder(

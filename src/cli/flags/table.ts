@@ -79,8 +79,8 @@ const PLACEHOLDERS: Topic = {
     apply to values: {1/} is the base name of the first value.
 
     In the script of \`sh -c\` (also bash, dash and zsh), flockstep quotes paths, so a name with
-    spaces is safe. It inserts values without quotes. Braces after a dollar sign belong to the
-    shell.
+    spaces is safe. A value that names an existing file counts as a path, and other values are
+    inserted without quotes. Braces after a dollar sign belong to the shell.
 
     If CMD needs a literal {}, choose another placeholder: with \`-I %\`, % stands for the input and
     all braces stay as they are. {out} is then not replaced either, so write FLOCKSTEP_OUT in the

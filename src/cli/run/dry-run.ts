@@ -7,6 +7,7 @@ import { plural, printable } from '../../words/words.ts';
 import { silentLog, type Log } from '../../ports/log.ts';
 import { previewHost, type Names, type RunPreview } from '../../api/preview.ts';
 import { commandExpander, shellLine } from '../../command/expansion.ts';
+import { namesFile } from '../../inputs/named-files.ts';
 import { invariant } from '../../records/assert.ts';
 import { isDryRun, whyDryRun, type DryRun } from '../../records/generated/dry-run.ts';
 import { problemOf } from '../../fs/open.ts';
@@ -78,7 +79,7 @@ export const dryRun = async (settings: Settings, host: HostOptions): Promise<num
   const shown = settings.isVerbose ? Infinity : SHOWN;
   const found = await previewHost({ ...host, log }, master, shown);
   if (!quiet) for (const path of [settings.output, settings.dir]) warnOfDirectory(path);
-  const expand = commandExpander(master);
+  const expand = commandExpander(master, namesFile);
   const commands: DryRun['commands'] = [];
   const refused: DryRun['refused'] = [];
   for (const values of found.first) {

@@ -11,6 +11,7 @@ import { inputSources } from '../../inputs/files/source.ts';
 import { publicCounts } from '../../ledger/rules/summary.ts';
 import { silentLog, type Log } from '../../ports/log.ts';
 import { commandExpander } from '../../command/expansion.ts';
+import { namesFile } from '../../inputs/named-files.ts';
 import { refuseUsage } from '../../records/errors.ts';
 import type { Submission } from '../../records/record-kinds.ts';
 import { eventLine } from '../../text/progress.ts';
@@ -77,7 +78,7 @@ export const checkOrder = async ({
   if (isMainThread) loadFlock();
   if (settings.clusterKey !== null) readClusterKey(settings.clusterKey);
   for (const values of first) {
-    const expansion = commandExpander(settings.master)(values);
+    const expansion = commandExpander(settings.master, namesFile)(values);
     if ('refusal' in expansion) warn(`${values.name ?? values.path}: ${expansion.refusal}`);
   }
   for (const { name, text } of refused.slice(0, REFUSALS_SHOWN))
