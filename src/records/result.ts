@@ -172,7 +172,7 @@ export const buildResult = (parts: ResultParts): Uint8Array => {
   const { epoch, lease, result, files, attempt, streams, reason } = parts;
   const { parent = null, parameters } = lease;
   const { stderrBase64 } = result;
-  const isCut = result.stderr.truncated === true;
+  const truncated = result.stderr.truncated === true;
   const fileOf = (stream: KeptStream | null | undefined) =>
     stream === null || stream === undefined ? {} : { file: { ...stream } };
   const body: Omit<Result, 'digest'> = {
@@ -197,7 +197,7 @@ export const buildResult = (parts: ResultParts): Uint8Array => {
       sha256: result.stderr.sha256,
       ...(stderrBase64 === undefined
         ? {}
-        : { truncated: isCut, ...keptText(stderrBase64, isCut), ...fileOf(streams?.stderr) }),
+        : { truncated, ...keptText(stderrBase64, truncated), ...fileOf(streams?.stderr) }),
     },
     files: files.map(({ name, sha256, bytes, link, nameBase64, mode, modifiedUs }) => ({
       name,
@@ -286,3 +286,7 @@ export const attemptIn = (result: Result): AttemptResult => {
     ...(content === undefined || content === item ? {} : { content }),
   };
 };
+
+/** Whether only a part of the stream is stored, in the record or in a file. */
+export const isCut = ({ file, truncated, sha256 }: Result['stdout' | 'stderr']): boolean =>
+  truncated === true && file?.sha256 !== sha256;

@@ -18,6 +18,8 @@ import { MemberWatch } from '../steering/member-watch.ts';
 import { plural } from '../words/words.ts';
 import { goesOn, hasUnendedMaster, readActivity, type Activity } from './activity.ts';
 import { readList } from './lists.ts';
+import { isCut } from '../records/result.ts';
+import { REMEDY_FOR_CUT } from './cut-streams.ts';
 import { outputDigest } from './output.ts';
 import { endingsDigest, namesText, problem, problemsBefore } from './problems.ts';
 import { goneError, type EarlierJob } from './step.ts';
@@ -190,11 +192,10 @@ export class EarlierResults {
     if (row.token === 0) return outputDigest(null, output);
     const record = this.records.ofAttempt(row);
     if (record === null || !this.records.isPublished(record)) return null;
-    const { truncated, file, sha256 } = record.stdout;
-    if (truncated && file?.sha256 !== sha256 && !this.hasWarnedOfCut) {
+    if (isCut(record.stdout) && !this.hasWarnedOfCut) {
       this.hasWarnedOfCut = true;
       this.warn(
-        `${name} has only a part of the standard output of ${row.name}: run it again with a higher --max-output`,
+        `${name} has only a part of the standard output of ${row.name}, which this step cannot read; if it needs that, ${REMEDY_FOR_CUT}`,
       );
     }
     return outputDigest(record, output);

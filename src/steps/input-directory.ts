@@ -21,8 +21,9 @@ import { ResultRecords } from '../job/results/records.ts';
 import type { LaidOut } from '../ports/inputs.ts';
 import { storeError } from '../records/errors.ts';
 import { VISIBILITY_TIMEOUT_MS } from '../records/limits.ts';
-import type { Result } from '../records/result.ts';
+import { isCut, type Result } from '../records/result.ts';
 import { bytesOfText } from '../words/bytes.ts';
+import { CutStreams } from './cut-streams.ts';
 import { DamageCheck } from './damage.ts';
 import { labelsOf, type Member, type References } from './items.ts';
 import { clone, LinkedFiles } from './large-files.ts';
@@ -39,6 +40,7 @@ interface Target {
   readonly tree: ExportTree;
   readonly links: LinkedFiles;
   readonly damage: DamageCheck;
+  readonly cut: CutStreams;
 }
 
 /** Another host has seen the file, so this one will soon, unless it was removed. */
@@ -83,6 +85,12 @@ const putFile = async (
   if (attributes !== undefined) setAttributes(target, attributes);
 };
 
+const linkToPlaceholder = (item: string, { cut }: Target): Content & { readonly size: number } => {
+  const target = cut.add(item);
+  if (target === null) throw new Refusal(cut.cause);
+  return { target, size: 0 };
+};
+
 export class InputDirectories {
   private readonly step: Step;
   private readonly place: ListPlace;
@@ -102,6 +110,7 @@ export class InputDirectories {
       tree: new ExportTree(dirname(path)),
       links: new LinkedFiles(path),
       damage: new DamageCheck(),
+      cut: new CutStreams(),
     };
     target.tree.makeDirectory(basename(path));
     try {
@@ -112,10 +121,15 @@ export class InputDirectories {
           await this.put(target, folder, this.step.from[at], reference);
         }
     } catch (error) {
+      target.cut.end();
       if (error instanceof Refusal) return { refusal: `not run: ${error.message}` };
       throw error;
     }
-    return { path, prefix: target.links.prefix, findDamage: () => target.damage.afterCommand() };
+    const findDamage = async (): Promise<string | null> => {
+      const cut = target.cut.end();
+      return (await target.damage.afterCommand()) ?? cut;
+    };
+    return { path, prefix: target.links.prefix, findDamage };
   }
 
   private async membersOf(from: References): Promise<Iterable<Member>> {
@@ -156,10 +170,13 @@ export class InputDirectories {
     const { files, directories } = layoutOf(record, job.output, folder);
     if (![...files.keys(), ...directories.keys()].every((path) => tree.fits(path)))
       throw new Refusal(`a path in its result of ${job.name} is too long`);
-    for (const [path, file] of files) {
+    const item = `${record?.name ?? 'an item'} in ${job.name}`;
+    const cutPath = record !== null && isCut(record.stdout) ? `${folder}/stdout` : null;
+    for (const [path, stored] of files) {
       await yieldIfDue();
       tree.makeDirectory(dirname(checked(path)));
-      const label = `the file ${path.slice(folder.length + 1)} of ${record?.name ?? 'an item'} in ${job.name}`;
+      const label = `the file ${path.slice(folder.length + 1)} of ${item}`;
+      const file = path === cutPath ? linkToPlaceholder(item, target) : stored;
       await putFile(tree.hostPath(path), file, label, target).catch((error: unknown) => {
         throw error instanceof Refusal ? error : storeError('write', `${tree.root}/${path}`, error);
       });

@@ -64,7 +64,7 @@ export class StepScan {
     this.labels = labelsOf(step);
     const keyedBy = step.from.length === 1 ? 'origin' : 'name';
     this.earlier = step.from.map(
-      (job) => new EarlierResults(job, keyedBy, (text) => log.warn({}, text)),
+      (job) => new EarlierResults(job, keyedBy, (text) => log.warn({ overridesQuiet: true }, text)),
     );
   }
 

@@ -3,7 +3,13 @@ import assert from 'node:assert/strict';
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { TestContext } from 'node:test';
+import { command } from '../support/command.ts';
 import { flockstep, makeGround, waitUntil, type Ended, type Running } from './cli-helpers.ts';
+
+const wordsOf = (line: string, script?: string, ...more: string[]): string[] => [
+  ...line.split(' '),
+  ...(script === undefined ? [] : ['--', 'sh', '-c', script, ...more]),
+];
 
 export class Shell {
   readonly path: string;
@@ -18,15 +24,16 @@ export class Shell {
 
   /** `line` is split at spaces. `script` is the command, for `sh -c`, and `more` follows it. */
   start(line: string, script?: string, ...more: string[]): Running {
-    const command = script === undefined ? [] : ['--', 'sh', '-c', script, ...more];
-    return flockstep(this.context, [...line.split(' '), ...command], {
+    return flockstep(this.context, wordsOf(line, script, ...more), {
       cwd: this.path,
       ...(this.before !== undefined && { before: this.before }),
     });
   }
 
   async expect(status: number, ...words: Parameters<Shell['start']>): Promise<Ended> {
-    const ended = await this.start(...words).ended;
+    const ended = await (this.before === undefined
+      ? command(wordsOf(...words), { cwd: this.path })
+      : this.start(...words).ended);
     assert.equal(ended.status, status, `${words[0]}\n${ended.stdout}${ended.stderr}`);
     return ended;
   }

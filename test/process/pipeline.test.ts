@@ -159,6 +159,26 @@ test('every name gets one directory of its own in a group, and wrong pipelines a
     assert.match((await shell.expect(status, line)).stderr, cause);
 });
 
+test('a command that reads a cut standard output fails, and one that reads only files does not', async (context) => {
+  const shell = new Shell(context);
+  const first = ['seq {}; echo {} >{out}/n', ':::', '3', '100000'] as const;
+  await shell.expect(0, 'run --output a --max-output 10K', ...first);
+  const ofFiles = await shell.expect(
+    0,
+    'run --quiet --from a --output b',
+    'cat {}/n >>files; readlink {}/stdout >>placeholders; ls -L {}',
+  );
+  assert.match(ofFiles.stderr, /a has only a part of the standard output of 100000/);
+  assert.deepEqual(shell.lines('files'), ['100000', '3']);
+  assert.deepEqual(shell.lines('placeholders').map(existsSync), [false]);
+  // The pipe would hide a failure of `cat`.
+  const counting = ['run --print --from a --gather --output c', 'cat {}/*/stdout | wc -l'] as const;
+  const { stderr } = await shell.expect(1, ...counting);
+  assert.match(stderr, /failed: the standard output of 100000 in a is cut/);
+  await shell.expect(0, 'run --output a --rerun all', ...first);
+  assert.equal((await shell.expect(0, ...counting)).stdout, '100003\n');
+});
+
 const isRoot = process.geteuid?.() === 0;
 /** Root loses its privileges in such a namespace, and can still read this checkout. */
 const AS_USER = isRoot ? 'unshare --map-user=1 --map-group=1' : '';

@@ -23,7 +23,7 @@ import { itemLayout, type ItemLayout } from '../../job/results/item-layout.ts';
 import { pickleFault, RESULT_PICKLE, withResultPickle } from '../../job/results/pickles.ts';
 import { callOf } from '../../records/items/python-call.ts';
 import { plural, printable } from '../../words/words.ts';
-import type { Result } from '../../records/result.ts';
+import { isCut } from '../../records/result.ts';
 import { findJob } from '../../job/open.ts';
 import type { ItemResult } from '../../job/results/item-result.ts';
 import type { ListOptions } from '../../job/results/job-listing.ts';
@@ -53,9 +53,6 @@ const grouped = (
   for (const each of written) found.set(by(each), [...(found.get(by(each)) ?? []), each]);
   return found;
 };
-
-const isCut = ({ file, truncated, bytes }: Result['stdout'] | Result['stderr']): boolean =>
-  truncated === true && file?.bytes !== bytes;
 
 /** A directory comes after everything in it. */
 const everyPathOf = ({ paths, directories = [] }: ManifestEntry): string[] => [

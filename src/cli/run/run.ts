@@ -82,7 +82,8 @@ const logTo = (
     if (!quiet && isForPeople === true) progress.print(printable(message));
   },
   warn: (fields, message) => {
-    if (!quiet || isEmbedded) progress.print(`warning: ${lineOf(fields, message, isVerbose)}`);
+    if (!quiet || isEmbedded || fields['overridesQuiet'] === true)
+      progress.print(`warning: ${lineOf(fields, message, isVerbose)}`);
   },
   error: (fields, message) => progress.print(lineOf(fields, message, isVerbose)),
 });
