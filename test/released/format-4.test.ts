@@ -11,9 +11,10 @@ import { command } from '../support/command.ts';
 import { temporaryDirectory } from '../support/fs.ts';
 import { filesBelow, folder } from './support.ts';
 
+/** `steered` has the cancelled item and the two added ones. */
 const RELEASES = [
-  { archive: 'state-7f1ba5e.tgz', steeredDone: 25, edges: 16 },
-  { archive: 'state-f8b0a56.tgz', steeredDone: 12, edges: 14 },
+  { archive: 'state-7f1ba5e.tgz', steeredDone: 25, edges: 16, steered: ['59', 'x', 'y'] },
+  { archive: 'state-f8b0a56.tgz', steeredDone: 12, edges: 14, steered: ['55', '61', '62'] },
 ] as const;
 const REQUESTS = 'state-7f1ba5e-requests.tgz';
 
@@ -127,17 +128,25 @@ const runSteered = (job: Job): Running =>
     ...['sleep 0.5; echo "did $1"', 'sh', '{}'],
   );
 
-const checkSteered = async (job: Job, before: readonly Row[], run: Running): Promise<void> => {
+const checkSteered = async (
+  job: Job,
+  before: readonly Row[],
+  run: Running,
+  steered: readonly string[],
+): Promise<void> => {
   assert.deepEqual(await countsOf(run), [1, 62, 61, 1, 0]);
   assert.deepEqual(job.lines('ran'), itemsIn(before, 'waiting'));
   const ends = new Map((await job.rows()).map(({ input, status }) => [input, status]));
-  assert.deepEqual([ends.get('59'), ends.get('x'), ends.get('y')], ['failed', 'done', 'done']);
+  assert.deepEqual(
+    steered.map((name) => ends.get(name)),
+    ['failed', 'done', 'done'],
+  );
   assert.notEqual((await job.status()).paused, true);
   await job.print('verify out/.flockstep --output out');
 };
 
 describe('jobs that the releases 7f1ba5e and f8b0a56 stored', { concurrency: 3 }, () => {
-  for (const { archive, steeredDone, edges } of RELEASES) {
+  for (const { archive, steeredDone, edges, steered } of RELEASES) {
     it(`steered of ${archive}: a new run stays paused until resume, and keeps what was cancelled and added`, async (context) => {
       const job = new Job(context, archive, 'steered');
       const { paused, items } = await job.status();
@@ -145,7 +154,7 @@ describe('jobs that the releases 7f1ba5e and f8b0a56 stored', { concurrency: 3 }
       const before = await job.rows();
       const run = runSteered(job);
       await job.resume(62);
-      await checkSteered(job, before, run);
+      await checkSteered(job, before, run, steered);
     });
 
     it(`steered of ${archive}: resume before the next run ends the pause too`, async (context) => {
@@ -153,7 +162,7 @@ describe('jobs that the releases 7f1ba5e and f8b0a56 stored', { concurrency: 3 }
       const before = await job.rows();
       // Whether a request waits for the killed master is not promised; that it is stored is.
       await job.print('resume out --answer-timeout 10', [0, 1]);
-      await checkSteered(job, before, runSteered(job));
+      await checkSteered(job, before, runSteered(job), steered);
     });
 
     it(`campaign of ${archive}: it goes on with its coverage and its finding`, async (context) => {
