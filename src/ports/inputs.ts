@@ -146,7 +146,7 @@ export type LaidOut =
       readonly path: string;
       /** Words that must precede the command. */
       readonly prefix: readonly string[];
-      /** Call this after the command. Resolves to the cause of a failure if it has changed an input or read a cut one. */
+      /** Call this after the command. Resolves to the cause of a failure: a changed or cut input. */
       readonly findDamage: () => Promise<string | null>;
     }
   | { readonly refusal: string };

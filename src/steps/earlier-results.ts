@@ -195,7 +195,8 @@ export class EarlierResults {
     if (isCut(record.stdout) && !this.hasWarnedOfCut) {
       this.hasWarnedOfCut = true;
       this.warn(
-        `${name} has only a part of the standard output of ${row.name}, which this step cannot read; if it needs that, ${REMEDY_FOR_CUT}`,
+        `${name} has only a part of the standard output of ${row.name}, ` +
+          `which this step cannot read; if it needs that, ${REMEDY_FOR_CUT}`,
       );
     }
     return outputDigest(record, output);
