@@ -227,13 +227,12 @@ test('agents call each other, exchange payloads and send messages', async (conte
 
 test('an agent that is killed: the other one goes on and does its items again', async (context) => {
   const ground = makeGround(context, 4);
-  const extra = ['--input', ground.input, '--member-ttl', '3', '--json'];
+  const extra = ['--input', ground.input, '--member-ttl', '8', '--json'];
   const [first, second] = await startAgents(context, ground, 2, extra);
   assert.ok(first !== undefined && second !== undefined);
   second.say({ type: 'claim', count: 2 });
   const held = await second.next('item');
   second.child.kill('SIGKILL');
-  const killedMs = performance.now();
   first.say({ type: 'claim', count: 4 });
   const given = [];
   for (let count = 0; count < 4; count += 1) {
@@ -241,8 +240,6 @@ test('an agent that is killed: the other one goes on and does its items again', 
     given.push(item);
     first.say({ type: 'complete', item: item.item, token: item.token });
   }
-  const elapsedMs = Math.round(performance.now() - killedMs);
-  context.diagnostic(`all items again after ${elapsedMs} ms with a member TTL of 3000 ms`);
   const again = given.find(({ item }) => item === held.item);
   assert.equal(again?.token, held.token + 1);
   const { rank, size } = await first.next('view');

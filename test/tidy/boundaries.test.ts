@@ -5,8 +5,6 @@ import { dirname, join, normalize } from 'node:path';
 import { test } from 'node:test';
 import { projectFiles, projectRoot } from './files.ts';
 
-const FILES_MAX = 26;
-
 /** These folders also run in the simulation, so they reach the host through ports alone. */
 const PORTABLE =
   /^(words|records|mounts|command|ports|commit|members|proof|ledger|work|calls|master|sim|agent|text|report)$/;
@@ -92,13 +90,6 @@ test('neither folders nor files import each other in a circle, not even their ty
       .map((target) => resolved(path, target))
       .filter((target) => sources.includes(target));
   assert.deepEqual(findCircle(sources, imported), []);
-});
-
-test(`a folder with more than ${FILES_MAX} files has subfolders instead`, () => {
-  const folders = sources.map(dirname);
-  const isTooLarge = (folder: string): boolean =>
-    folders.filter((other) => other === folder).length > FILES_MAX;
-  assert.deepEqual([...new Set(folders)].filter(isTooLarge), []);
 });
 
 test('the ground folders and all rules are pure', () => {

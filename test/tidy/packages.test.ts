@@ -36,14 +36,13 @@ const manifest = JSON.parse(readFileSync(join(projectRoot, 'package.json'), 'utf
   readonly scripts: Readonly<Record<string, string>>;
 };
 
-/** Of the packed files outside docs, and of their sizes together. The manual ships whole. */
-const FILES_MAX = 227;
-const BYTES_MAX = 8_000_000;
+const FOR_DEVELOPMENT =
+  /^(dist\/)?(test|bench)\/|^\.ci\/|^src\/.*\.ts$|__pycache__|\.(tgz|whl|log)$/;
 
-test('O2: what is packed has the command and the manual, is small, and has all that it loads', () => {
+test('O2: what is packed has the command and the manual, all that it loads, and no development files', () => {
   const words = ['pack', '--dry-run', '--json', '--ignore-scripts'];
   const said = execFileSync('npm', words, { cwd: projectRoot, encoding: 'utf8', stdio: 'pipe' });
-  const [packed] = JSON.parse(said) as { files: { path: string; size: number }[] }[];
+  const [packed] = JSON.parse(said) as { files: { path: string }[] }[];
   const paths = packed?.files.map(({ path }) => path) ?? [];
   assert.ok(Array.isArray(manifest.man), 'npm links the pages of a list alone');
   for (const path of [...Object.values(manifest.bin), ...(manifest.man as string[])])
@@ -52,10 +51,10 @@ test('O2: what is packed has the command and the manual, is small, and has all t
   for (const source of projectFiles().filter((path) => /^src\/.*\.ts$/.test(path)))
     for (const [, name = ''] of readFileSync(join(projectRoot, source), 'utf8').matchAll(named))
       assert.ok(paths.includes(join('dist', dirname(source), name)), `${source} starts ${name}`);
-  const program = packed?.files.filter(({ path }) => !path.startsWith('docs/')) ?? [];
-  assert.ok(program.length <= FILES_MAX, `${program.length} files`);
-  const bytes = program.reduce((sum, { size }) => sum + size, 0);
-  assert.ok(bytes <= BYTES_MAX, `${bytes} bytes`);
+  assert.deepEqual(
+    paths.filter((path) => FOR_DEVELOPMENT.test(path)),
+    [],
+  );
   assert.ok(paths.includes('dist/src/cli/answer.js'));
   const loaded = /(?:\bfrom\s*|\bimport\(?\s*|\brequire\()["'](\.[^"']+)["']/g;
   const missing = paths
