@@ -9,6 +9,7 @@ import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { golden } from '../support/golden.ts';
+import { command } from '../support/command.ts';
 import { flockstep, makeGround, type Running } from './cli-helpers.ts';
 import { missingPrograms, repository } from './targets/support.ts';
 import { isRunning, signalEach } from '../support/processes.ts';
@@ -49,9 +50,12 @@ const prepare = (t: TestContext, executor: string) => {
     PATH: `${path('bin')}:${process.env['PATH'] ?? ''}`,
     AFL_I_DONT_CARE_ABOUT_MISSING_CRASHES: '1',
   };
-  const start = (line: string, more: Record<string, string> = {}): Running => {
-    const options = { cwd: ground.path, environment: { ...environment, ...more } };
-    masters.push(flockstep(t, line.split(' '), options));
+  const optionsWith = (more: Record<string, string>) => ({
+    cwd: ground.path,
+    environment: { ...environment, ...more },
+  });
+  const start = (line: string): Running => {
+    masters.push(flockstep(t, line.split(' '), optionsWith({})));
     return masters.at(-1) as Running;
   };
   const list = (folder: string): string[] => orEmpty(() => fs.readdirSync(path(folder)).toSorted());
@@ -82,7 +86,7 @@ const prepare = (t: TestContext, executor: string) => {
     instance: (start: string): string =>
       `out/afl/${list('out/afl').find((name) => name.startsWith(start))}`,
     call: async (status: number, line: string, more: Record<string, string> = {}) => {
-      const ended = await start(line, more).ended;
+      const ended = await command(line.split(' '), optionsWith(more));
       assert.equal(ended.status, status, ended.stderr);
       return ended;
     },
@@ -104,7 +108,8 @@ test(
   async (t) => {
     const job = prepare(t, `exec "${example}/solve.sh" "$@"`);
     job.build();
-    const line = `explore ${HYBRID} --fuzzers 1 ${COMMAND}`;
+    // -s fixes the seed of the fuzzer's mutations.
+    const line = `explore ${HYBRID} --fuzzers 1 --fuzzer-options=-s1 ${COMMAND}`;
     const first = job.start(line);
     const isQueued = (start: string, pattern: RegExp): boolean => {
       const queue = `${job.instance(start)}/queue`;
@@ -242,8 +247,8 @@ cd "$4/../.." || exit
 exec 9>"lock-$6"; flock -n 9 || echo "$6" >>shared
 mkdir -p "$4/$6/queue"; echo seed >"$4/$6/queue/id:000000,orig:seed"
 [ "$5" = -S ] || : >"$4/$6/is_main_node"
-echo "$2" >"began-$6"
 echo '[+] All set and ready to roll!'
+echo "$2" >"began-$6"
 while sleep 0.2 9>&-; do :; done`;
 
 test(
@@ -265,7 +270,6 @@ test(
     );
 
     const { pid = 0 } = job.fuzzers().find(({ role }) => role === '-S 1-1') ?? {};
-    await sleep(300);
     process.kill(pid, 'SIGKILL');
     await until('the warning', () =>
       /1-1 has ended \(SIGKILL\), and resumes in/.test(second.words()),
@@ -292,21 +296,26 @@ test(
   },
 );
 
-test('masters of one host share its fuzzers, until the plateau', { skip }, async (t) => {
+test('masters of one host share its fuzzers, and a plateau ends them', { skip }, async (t) => {
   const job = prepare(t, 'true');
   job.build();
   job.script('bin/afl-fuzz', STUB);
-  const { stderr } = await job.call(
-    75,
-    `explore ${HYBRID} --masters 2 --fuzzers 3 --plateau 6 ${COMMAND}`,
+  const run = job.start(`explore ${HYBRID} --masters 2 --fuzzers 3 ${COMMAND}`);
+  await until(
+    'three fuzzers',
+    () => job.list('.').filter((name) => name.startsWith('began')).length >= 3,
   );
-  assert.match(stderr, /--plateau/);
+  await job.call(0, 'stop out');
+  assert.equal((await run.ended).status, 75);
   const instances = job.list('out/afl').filter((name) => name.startsWith('fuzzer-'));
   assert.deepEqual([instances.length, job.roles()], [3, '']);
   assert.equal(
     instances.filter((name) => job.list(`out/afl/${name}`).includes('is_main_node')).length,
     1,
   );
+  const { stderr } = await job.call(75, `explore ${HYBRID} --fuzzers 1 --plateau 2 ${COMMAND}`);
+  assert.match(stderr, /--plateau/);
+  assert.equal(job.roles(), '');
 });
 
 test('a fuzzer that cannot start is one line', { skip }, async (t) => {

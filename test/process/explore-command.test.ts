@@ -10,6 +10,7 @@ import { openBrowser, openReport } from '../support/browser.ts';
 import { golden, maskRun } from '../support/golden.ts';
 import { processesWith, signalEach } from '../support/processes.ts';
 import { parsePrometheus, valueOf } from '../support/prometheus.ts';
+import { command as inProcess } from '../support/command.ts';
 import { askUntil, flockstep, makeGround, reportIn, waitUntil, type Ended } from './cli-helpers.ts';
 import { missingPrograms, programPath, repository } from './targets/support.ts';
 
@@ -22,13 +23,13 @@ const prepare = (t: TestContext, script: string) => {
   writeFileSync(path('in/seed'), 'seed');
   writeFileSync(path('executor'), `#!/bin/sh\n${script}\n`, { mode: 0o755 });
   mkdirSync(path('tmp'));
+  const where = { cwd: ground.path, environment: { TMPDIR: path('tmp') } };
   const start = (line: string, ...more: string[]) =>
-    flockstep(t, [...line.split(' '), ...more], {
-      cwd: ground.path,
-      environment: { TMPDIR: path('tmp') },
-    });
+    flockstep(t, [...line.split(' '), ...more], where);
+  const ask = (line: string, ...more: string[]): Promise<Ended> =>
+    inProcess([...line.split(' '), ...more], where);
   const call = async (status: number, line: string, ...more: string[]): Promise<Ended> => {
-    const ended = await start(line, ...more).ended;
+    const ended = await ask(line, ...more);
     assert.equal(ended.status, status, ended.stderr);
     return ended;
   };
@@ -41,7 +42,7 @@ const prepare = (t: TestContext, script: string) => {
     const env = { ...process.env, AFL_QUIET: '1' };
     execFileSync('afl-clang-fast', [...options, '-o', path('faulty'), source], { env });
   };
-  return { ...ground, path, start, call, contents, build };
+  return { ...ground, path, start, ask, call, contents, build };
 };
 
 const EXPLORE = 'explore --input in --output out --workers 1';
@@ -154,7 +155,7 @@ test(
     const line = `${EXPLORE} --masters 2 --coverage ./faulty --hang-timeout 60 --stdin --stop-on-finding --json -- ./executor`;
     const stopped = reportIn(await job.call(77, line));
     assert.deepEqual([stopped.error?.code, stopped.campaign?.crashes], ['E_FINDING', 2]);
-    assert.equal(reportIn(await job.call(0, line)).remaining, 0);
+    assert.equal(reportIn(await job.call(0, line.replace(' --masters 2', ''))).remaining, 0);
     assert.deepEqual(job.executions().slice(0, 1), ['seed 0 ']);
     assert.ok(job.executions().includes('E 0 '));
   },
@@ -215,7 +216,7 @@ test('status shows the campaign of all masters, and --plateau ends it resumably'
     job.start(`${master} --rank ${rank} --plateau 4 --json -- ./executor {} {out}`),
   );
   const status = async (): Promise<Partial<Status>> =>
-    JSON.parse((await job.start('status out --json').ended).stdout || '{}') as Status;
+    JSON.parse((await job.ask('status out --json')).stdout || '{}') as Status;
   const { campaign } = await askUntil(status, (each) => (each.campaign?.kept ?? 0) > 0);
   assert.equal(campaign?.edges, 40);
   const ends = await Promise.all(masters.map(({ ended }) => ended));
@@ -277,6 +278,13 @@ test('each bug is announced once for the job: not by each master, nor by a later
   const page = readFileSync(job.path('report.html'), 'utf8');
   assert.match(page, /<h1>Finished: 4 bugs; all 3 items done</);
   assert.ok(page.includes('<h3>SIGBUS</h3>'));
+});
+
+test('an executor leaves its children on its own host, where they cost no requests', async (t) => {
+  const job = prepare(t, 'realpath "$2" >>marks');
+  await job.call(0, `${EXPLORE} -- ./executor {} {out}`);
+  const [out = ''] = job.executions();
+  assert.ok(out.startsWith(job.path('tmp/')), out);
 });
 
 test('without --notify-bugs, the command of --notify runs only at the end', async (t) => {

@@ -4,6 +4,7 @@ import { execFileSync } from 'node:child_process';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
+import { isLong } from '../support/long.ts';
 import { flockstep, makeGround, masterOf, reportIn, waitUntil } from './cli-helpers.ts';
 import { missingPrograms, publishedResults, repository } from './targets/support.ts';
 
@@ -28,7 +29,8 @@ const assertBugFound = async ({ run, output }: ReturnType<typeof begin>): Promis
   assert.equal(reportIn(ended).campaign?.crashes, crashes.length);
 };
 
-for (const masters of [1, 2, 4])
+// In the short form, the test with a killed master finds the bug.
+for (const masters of isLong ? [1, 2, 4] : [])
   test(`the planted bug is found with --masters ${masters}`, { skip }, (t) =>
     assertBugFound(begin(t, ['--masters', `${masters}`])),
   );

@@ -5,6 +5,7 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { isFindings, whyFindings, type Findings } from '../../src/records/generated/findings.ts';
+import { command as inProcess } from '../support/command.ts';
 import { flockstep, makeGround, type Ended, type Running } from './cli-helpers.ts';
 import { missingPrograms, repository } from './targets/support.ts';
 
@@ -36,13 +37,19 @@ export const makeCampaign = (t: TestContext) => {
   const path = (name: string): string => join(ground.path, name);
   writeFileSync(path('executor'), EXECUTOR, { mode: 0o755 });
   for (const name of ['tmp', 'elsewhere']) mkdirSync(path(name));
+  const optionsWith = (environment: Record<string, string>) => ({
+    cwd: ground.path,
+    environment: { TMPDIR: path('tmp'), ...environment },
+  });
   const start = (line: string, more: string[] = [], environment = {}): Running =>
-    flockstep(t, [...line.split(' '), ...more], {
-      cwd: ground.path,
-      environment: { TMPDIR: path('tmp'), ...environment },
-    });
-  const call = async (status: number, ...words: Parameters<typeof start>): Promise<Ended> => {
-    const ended = await start(...words).ended;
+    flockstep(t, [...line.split(' '), ...more], optionsWith(environment));
+  const call = async (
+    status: number,
+    line: string,
+    more: string[] = [],
+    environment = {},
+  ): Promise<Ended> => {
+    const ended = await inProcess([...line.split(' '), ...more], optionsWith(environment));
     assert.equal(ended.status, status, ended.stdout + ended.stderr);
     return ended;
   };

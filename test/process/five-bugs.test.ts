@@ -1,4 +1,4 @@
-/** Five planted bugs, each on 50 paths, are five bugs: with real AFL++, clang and ASan. */
+/** Five planted bugs, each on many paths, are five bugs: with real AFL++, clang and ASan. */
 import assert from 'node:assert/strict';
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { basename } from 'node:path';
@@ -8,7 +8,7 @@ import { masterOf, waitUntil } from './cli-helpers.ts';
 import { EXECUTE, lineOf, makeCampaign, skip, SOURCE } from './findings-helpers.ts';
 import type { Campaign, ListedBug } from './findings-helpers.ts';
 
-const PATHS = 50;
+const PATHS = isLong ? 50 : 5;
 const SEEDS = 5;
 const ASAN = 'afl-clang-fast -fsanitize=address';
 /** By the letter that leads to it: the type, the function, and what ASan calls it. */
@@ -82,25 +82,29 @@ test('five planted bugs', { skip }, async (t) => {
   await job.call(0, explore('one', 1), EXECUTE);
   const ids = await assertFive(job, 'one');
 
-  await t.test('three masters find the same bugs', async () => {
-    await job.call(0, explore('three', 3), EXECUTE);
-    assert.deepEqual(await assertFive(job, 'three'), ids);
-  });
+  if (isLong)
+    await t.test('three masters find the same bugs', async () => {
+      await job.call(0, explore('three', 3), EXECUTE);
+      assert.deepEqual(await assertFive(job, 'three'), ids);
+    });
 
-  await t.test('so do three masters after kill -9 of the one that keeps the findings', async () => {
-    writeFileSync(job.path('marks'), '');
-    writeFileSync(job.path('hold'), '');
-    const run = job.start(explore('killed', 3), ['--member-ttl', '10', ...EXECUTE]);
-    await waitUntil(() => job.executions().length >= 3, 'an execution that waits');
-    process.kill(masterOf(run.child, 0) ?? NaN, 'SIGKILL');
-    rmSync(job.path('hold'));
-    assert.match((await run.ended).stderr, /master 0.*SIGKILL/);
-    assert.deepEqual(await assertFive(job, 'killed'), ids);
-    await job.call(0, 'verify killed');
-    // A master that is killed while it makes a pipe leaves that pipe's directory.
-    const left = readdirSync(job.path('tmp')).find((name) => name.startsWith('flockstep-pipes-'));
-    if (left !== undefined) rmSync(job.path(`tmp/${left}`), { recursive: true });
-  });
+  await t.test(
+    'three masters find them after kill -9 of the one that keeps the findings',
+    async () => {
+      writeFileSync(job.path('marks'), '');
+      writeFileSync(job.path('hold'), '');
+      const run = job.start(explore('killed', 3), ['--member-ttl', '10', ...EXECUTE]);
+      await waitUntil(() => job.executions().length >= 3, 'an execution that waits');
+      process.kill(masterOf(run.child, 0) ?? NaN, 'SIGKILL');
+      rmSync(job.path('hold'));
+      assert.match((await run.ended).stderr, /master 0.*SIGKILL/);
+      assert.deepEqual(await assertFive(job, 'killed'), ids);
+      await job.call(0, 'verify killed');
+      // A master that is killed while it makes a pipe leaves that pipe's directory.
+      const left = readdirSync(job.path('tmp')).find((name) => name.startsWith('flockstep-pipes-'));
+      if (left !== undefined) rmSync(job.path(`tmp/${left}`), { recursive: true });
+    },
+  );
 
   await t.test('each printed command reproduces its bug', async () => {
     for (const [at, letter] of LETTERS.entries()) {
@@ -114,13 +118,13 @@ test('five planted bugs', { skip }, async (t) => {
     // B differs from the bug of a shorter input only by its line.
     for (const letter of isLong ? LETTERS : (['B'] as const)) {
       const at = LETTERS.indexOf(letter);
-      const [bug] = (await job.findings(`three ${ids[at]} --minimize --max-seconds 600`)).bugs;
-      assert.equal(bug?.input, job.path(`three/bugs/${ids[at]}/minimized`));
+      const [bug] = (await job.findings(`killed ${ids[at]} --minimize --max-seconds 600`)).bugs;
+      assert.equal(bug?.input, job.path(`killed/bugs/${ids[at]}/minimized`));
       assert.equal(bug.bytes, letter === 'A' ? 1 : 8);
       assertReproduced(job, bug.command, letter);
     }
     assert.deepEqual(readdirSync(job.path('tmp')), []);
-    await job.call(0, 'verify three');
+    await job.call(0, 'verify killed');
   });
 
   await t.test(

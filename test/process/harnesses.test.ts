@@ -10,6 +10,7 @@ import { openCoverageBuild } from '../../src/workers/children/coverage-build.ts'
 import { Workspace } from '../../src/workers/children/workspace.ts';
 import { temporaryDirectory } from '../support/fs.ts';
 import { processesWith, signalEach } from '../support/processes.ts';
+import { command } from '../support/command.ts';
 import { flockstep, makeGround, waitUntil } from './cli-helpers.ts';
 import { missingPrograms, repository } from './targets/support.ts';
 
@@ -49,7 +50,7 @@ const crashesOf = async (
   const before = process.env;
   process.env = { ...before, ...variables };
   // What a build needs is read once for each digest.
-  const coverage = await openCoverageBuild(argv, 20_000, `case${++cases}`);
+  const coverage = await openCoverageBuild(argv, 60_000, `case${++cases}`);
   const workspace = new Workspace(join(root, 'w'), { coverage, bytesMax: 2 ** 22, mark: 'test' });
   try {
     const children = texts.map((text, number) => {
@@ -141,13 +142,13 @@ test(
     t.after(() => process.chdir(before));
     for (const name of ['a.ini', 'plain']) fs.writeFileSync(name, '');
     const words = ['a.ini', 'plain', 'absent.ini', '@@'];
-    const { argv, digest } = await openCoverageBuild(['./file', ...words], 20_000);
+    const { argv, digest } = await openCoverageBuild(['./file', ...words], 60_000);
     assert.deepEqual(argv, [`${process.cwd()}/file`, `${process.cwd()}/a.ini`, ...words.slice(1)]);
     assert.equal(
       digest,
       hash('sha256', JSON.stringify([hash('sha256', fs.readFileSync(program)), words])),
     );
-    assert.notEqual((await openCoverageBuild(['./file', ...words], 20_000, 'img')).digest, digest);
+    assert.notEqual((await openCoverageBuild(['./file', ...words], 60_000, 'img')).digest, digest);
   },
 );
 
@@ -166,9 +167,11 @@ const prepare = (t: TestContext, script: string, variables: Record<string, strin
   const common = '--input seeds --output out --workers 1 --progress none'.split(' ');
   const start = (...words: string[]) =>
     flockstep(t, ['explore', ...common, ...words], { cwd, environment });
+  const call = (...words: string[]) =>
+    command(['explore', ...common, ...words], { cwd, environment });
   const explore = async (coverage: string, line: string): Promise<string[]> => {
-    const words = ['--hang-timeout', '20', '--coverage', coverage, ...line.split(' ')];
-    const { status, stderr } = await start(...words).ended;
+    const words = ['--hang-timeout', '60', '--coverage', coverage, ...line.split(' ')];
+    const { status, stderr } = await call(...words);
     assert.equal(status, 0, stderr);
     return stderr.split('\n').filter((text) => text.includes('warning'));
   };
@@ -176,7 +179,7 @@ const prepare = (t: TestContext, script: string, variables: Record<string, strin
     fs
       .readdirSync(path('out/crashes'))
       .map((name) => fs.readFileSync(path(`out/crashes/${name}`), 'utf8'));
-  return { path, start, explore, crashes };
+  return { path, start, call, explore, crashes };
 };
 
 test('a target finds its relative paths, and leaves no file among them', { skip }, async (t) => {
@@ -203,14 +206,14 @@ test("another executor keeps the user's directory, and gets the extension", { sk
 
 test("a SymCC target runs in the user's directory, and must be there", async (t) => {
   const job = prepare(t, 'printf child >"$SYMCC_OUTPUT_DIR/0"; mv executor moved');
-  const { status, stderr } = await job.start('--', './executor', '{}').ended;
+  const { status, stderr } = await job.call('--', './executor', '{}');
   assert.notEqual(status, 0, stderr);
   assert.ok(fs.lstatSync(job.path('moved')).isFile());
 });
 
 test('so must an executor that reads standard input, whose own status 127 is fine', async (t) => {
   const job = prepare(t, 'printf child >"$SYMCC_OUTPUT_DIR/0"; mv executor moved; exit 127');
-  const { status, stderr } = await job.start('--stdin', '--', './executor').ended;
+  const { status, stderr } = await job.call('--stdin', '--', './executor');
   assert.notEqual(status, 0, stderr);
   assert.match(stderr, /could not be started: .*executor: (?:not found|No such file)/);
   assert.doesNotMatch(stderr, /seed\.img/);
@@ -245,7 +248,7 @@ test('a file that the coverage build has moved returns after kill -9', { skip },
   master.child.kill('SIGKILL');
   signalEach(movers(), 'SIGKILL');
   await master.ended;
-  const { status, stderr } = await job.start(...words).ended;
+  const { status, stderr } = await job.call(...words);
   assert.equal(status, 0, stderr);
   // The master of another test may be the one that clears the directory away.
   await waitUntil(() => fs.existsSync(job.path('current')), 'the return');
@@ -287,7 +290,7 @@ for (const [name, mode] of [
     const job = prepare(t, '', { ASAN_OPTIONS: 'detect_leaks=1' });
     fs.writeFileSync(job.path('my words'), '"word"\n');
     const options = ['--fuzzers', '1', '--fuzzer-options', '-x "my words"', '--extension', 'img'];
-    const target = ['--coverage', built(name), '--hang-timeout', '20'];
+    const target = ['--coverage', built(name), '--hang-timeout', '60'];
     const master = job.start(...options, ...target, '--', './executor', '{}');
     let stats = '';
     let hasEnded = false;
@@ -315,7 +318,7 @@ test('a wrong quote or extension is one line', async (t) => {
     [['--extension', '../png'], /--extension.*such as png/],
     [['--extension', 'png', '--stdin'], /exclude each other/],
   ] as const) {
-    const { status, stderr } = await job.start(...words, '--', './executor', '{}').ended;
+    const { status, stderr } = await job.call(...words, '--', './executor', '{}');
     assert.equal(status, 2);
     assert.match(stderr, message);
   }

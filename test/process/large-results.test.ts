@@ -12,7 +12,7 @@ import { layout } from '../../src/records/layout.ts';
 import { temporaryDirectory } from '../support/fs.ts';
 import { isLong } from '../support/long.ts';
 import { capture, CLI } from '../support/processes.ts';
-import { flockstep } from './cli-helpers.ts';
+import { command as inProcess } from '../support/command.ts';
 
 test('a run that finishes a large job stores the listing, which gives the same rows until the job changes', async (t) => {
   const cwd = temporaryDirectory(t);
@@ -20,7 +20,7 @@ test('a run that finishes a large job stores the listing, which gives the same r
   const place = { output, dir: join(output, '.flockstep'), quiet: true };
   const listing = join(place.dir, layout.listing((await openJob(place.dir, '')).view.epoch));
   const ask = async (line: string, status = 0): Promise<string> => {
-    const ended = await flockstep(t, line.split(' '), { cwd }).ended;
+    const ended = await inProcess(line.split(' '), { cwd });
     assert.equal(ended.status, status, ended.stderr);
     assert.ok(!ended.stderr.includes('\r'), 'only a terminal shows progress');
     return ended.stdout;
@@ -51,10 +51,9 @@ test('a run that finishes a large job stores the listing, which gives the same r
   await ask(`inspect ${listing}`, 1);
 });
 
-test(
-  'a terminal shows the progress of results, and keeps none of it',
-  { skip: !isLong && 'only in the long form' },
-  async (t) => {
+// The line appears only after a second of reading. unit/reading-line.test.ts has its rules.
+if (isLong)
+  test('a terminal shows the progress of results, and keeps none of it', async (t) => {
     const cwd = temporaryDirectory(t);
     await makeLargeJob(cwd, { items: 100_000 });
     const command = `"${process.execPath}" "${CLI}" results out --csv >rows.csv`;
@@ -64,5 +63,4 @@ test(
     const { stdout } = await capture(child).ended;
     assert.match(stdout, /reading the job: \d+ items \(\d+%\)/);
     assert.ok(stdout.endsWith('\r\u001b[K') && !stdout.includes('\n'));
-  },
-);
+  });

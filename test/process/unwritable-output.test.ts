@@ -1,11 +1,15 @@
 /** Output that cannot be written, or only in part, ends every command with one line and a non-zero status. */
 import assert from 'node:assert/strict';
 import { existsSync, readdirSync, readFileSync, statSync, truncateSync } from 'node:fs';
-import { writeFileSync } from 'node:fs';
+import { closeSync, mkdirSync, openSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { PassThrough } from 'node:stream';
+import { text } from 'node:stream/consumers';
 import { test, type TestContext } from 'node:test';
+import { runCommand } from '../../src/cli/answer.ts';
 import { COMMANDS } from '../../src/cli/flags/table.ts';
 import { buildShim, shimMissing } from '../../src/testing/index.ts';
+import { command as inProcess } from '../support/command.ts';
 import { flockstep, makeGround, reportIn, type Ended, type Ground } from './cli-helpers.ts';
 import { isLong } from '../support/long.ts';
 
@@ -73,13 +77,14 @@ const otherLines = [
   ['results', 'out', '--csv'],
 ];
 
+const allLines = [...jsonLines, ...plainLines, ...otherLines];
+
 const groundWithJob = async (
   t: TestContext,
   command: readonly string[] = ECHO,
 ): Promise<Ground> => {
   const ground = makeGround(t, 1);
-  const run = await flockstep(t, ['run', '--output', 'out', ...command], { cwd: ground.path })
-    .ended;
+  const run = await inProcess(['run', '--output', 'out', ...command], { cwd: ground.path });
   assert.equal(run.status, 0, run.stderr);
   return ground;
 };
@@ -87,7 +92,7 @@ const groundWithJob = async (
 const groundWithBothJobs = async (t: TestContext): Promise<Ground> => {
   const ground = await groundWithJob(t);
   const words = ['explore', '--output', 'explored', '--input', 'in', '--', 'echo', '{out}'];
-  const run = await flockstep(t, words, { cwd: ground.path }).ended;
+  const run = await inProcess(words, { cwd: ground.path });
   assert.equal(run.status, 0, run.stderr);
   return ground;
 };
@@ -120,6 +125,31 @@ const runPrinting = (
   return ended;
 };
 
+/** `agent` always uses the streams of its process. */
+const needsProcess = (words: readonly string[]): boolean => words[0] === 'agent';
+
+/** Runs a command inside this process, with /dev/full as the descriptor of its standard output. */
+const printToFullDevice = async (words: readonly string[], cwd: string): Promise<Ended> => {
+  for (const name of readdirSync(cwd))
+    if (name.startsWith('new-')) rmSync(join(cwd, name), { recursive: true });
+  for (const name of ['new-master/.flockstep', 'new-qualify'])
+    mkdirSync(join(cwd, name), { recursive: true });
+  const fd = openSync('/dev/full', 'w');
+  const stdout = Object.assign(new PassThrough().resume(), { isTTY: false, columns: 0, fd });
+  const stderr = Object.assign(new PassThrough(), { isTTY: false, columns: 0 });
+  const said = text(stderr);
+  const before = process.cwd();
+  try {
+    process.chdir(cwd);
+    const status = await runCommand(words, { stdout, stderr });
+    stderr.end();
+    return { status, stdout: '', stderr: await said };
+  } finally {
+    process.chdir(before);
+    closeSync(fd);
+  }
+};
+
 /** 75 of a steering command would say that its request was not stored. */
 const statusOf = ([command = '']: readonly string[]): number =>
   ['stop', 'pause', 'resume', 'cancel', 'add'].includes(command) ? 1 : 75;
@@ -136,9 +166,11 @@ test('every command has a row in the table of this test', () => {
 
 test('every command fails when its standard output is a full device', async (t) => {
   const { path } = await groundWithBothJobs(t);
-  for (const words of isLong ? [...jsonLines, ...plainLines, ...otherLines] : jsonLines)
+  for (const words of allLines)
     await t.test(words.join(' '), { timeout: 60_000 }, async (each) => {
-      const ended = await runPrinting(each, words, { cwd: path, before: TO_FULL_DEVICE });
+      const ended = needsProcess(words)
+        ? await runPrinting(each, words, { cwd: path, before: TO_FULL_DEVICE })
+        : await printToFullDevice(words, path);
       assertOneLine(
         withoutVerdict(words, ended),
         statusOf(words),
@@ -147,9 +179,13 @@ test('every command fails when its standard output is a full device', async (t) 
     });
 });
 
-test('every command fails when its standard output is cut by a short write', async (t) => {
+test('a command fails when its standard output is cut by a short write', async (t) => {
   const ground = await groundWithBothJobs(t);
-  for (const words of [...plainLines, ...otherLines, ...(isLong ? jsonLines : [])])
+  // The test above shows that the other commands write through the same stream as these.
+  const sample = plainLines.filter(([name = '']) =>
+    ['run', 'agent', 'results', 'pause'].includes(name),
+  );
+  for (const words of isLong ? allLines : sample)
     await t.test(words.join(' '), { timeout: 60_000 }, async (each) => {
       const file = nearlyFull(ground, 'stdout', 1);
       const before = `${LIMITED}; exec >>stdout`;
@@ -183,7 +219,7 @@ test('a run whose --print fails keeps its results, and the next run reports the 
     assert.equal(first.status, 75);
     if (redirection === TO_FULL_DEVICE)
       assert.match(first.stderr, /all 3 items done \(.*, exit 75\)\n.*\n.*\[E_NO_SPACE\]\n$/);
-    const second = await flockstep(t, words, { cwd: ground.path }).ended;
+    const second = await inProcess(words, { cwd: ground.path });
     assert.equal(second.status, 0);
     assert.match(second.stderr, /^flockstep: warning: --print may have skipped items/m);
     assert.equal(ground.executions().length, 3);
@@ -201,7 +237,7 @@ test('a job log that is cut ends in a whole line, and fails the run and its repo
   assert.deepEqual([exitCode, error?.code, published], [75, 'E_NO_SPACE', 2]);
   assert.match(readFileSync(join(ground.path, 'm'), 'utf8'), /^flockstep_exit_status\S* 75$/m);
   const device = ['run', '--output', 'other', '--joblog', '/dev/full', ...ECHO];
-  const full = await flockstep(t, device, { cwd: ground.path }).ended;
+  const full = await inProcess(device, { cwd: ground.path });
   assertOneLine(full, 75, 'write to /dev/full: ENOSPC');
 });
 
@@ -218,7 +254,7 @@ test('an export or a report that is cut leaves no part of a file, and can be rep
   const words = ['results', 'out', '--export', 'tree'];
   assertOneLine(await flockstep(t, words, limited).ended, 75, 'tree/1/stdout: EFBIG');
   assert.deepEqual(sizes(), []);
-  assert.equal((await flockstep(t, words, { cwd: path }).ended).status, 0);
+  assert.equal((await inProcess(words, { cwd: path })).status, 0);
   assert.deepEqual(sizes(), [3000, 3000]);
 
   const before = readdirSync(path);

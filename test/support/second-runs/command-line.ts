@@ -5,6 +5,7 @@ import { dirname, join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { flockstep, waitUntil, type Running } from '../../process/cli-helpers.ts';
 import { isListed } from '../listed.ts';
+import { command as inProcess } from '../command.ts';
 import { inputOf } from './solver.ts';
 import type { Invocation, Observation, Product, Row } from './terms.ts';
 import { isRunning, signalEach, withDescendants } from '../processes.ts';
@@ -24,6 +25,7 @@ const run = async (context: TestContext, invocation: Invocation): Promise<Observ
   const { cwd, output, options, command, interruption } = invocation;
   const log = join(dirname(cwd), `log-${invocation.run}`);
   for (const path of [log, `${log}.hold`]) writeFileSync(path, '');
+  const started = (): string[] => linesOf(readFileSync(log, 'utf8'));
   const environment = {
     SOLVE_LOG: log,
     SOLVE_RUN: `${invocation.run}`,
@@ -31,22 +33,27 @@ const run = async (context: TestContext, invocation: Invocation): Promise<Observ
   };
   // A short TTL shortens the wait after a kill.
   const words = ['run', '--member-ttl', '12', ...options, '--', ...command];
+  if (!interruption) {
+    rmSync(`${log}.hold`);
+    const { status, stderr } = await inProcess(words, { cwd, environment });
+    return { started: started(), status, wasInterrupted: false, said: stderr };
+  }
   const running = flockstep(context, words, { cwd, environment });
   const hasEnded = (): boolean => running.child.exitCode !== null;
   const isDue = (): boolean => existsSync(`${log}.waits`) && isListed(output);
   await waitUntil(() => hasEnded() || isDue(), 'the end of the run, or a waiting command');
   const wasInterrupted = !hasEnded();
-  if (wasInterrupted && interruption?.kind === 'kill') await killAll(running);
+  if (wasInterrupted && interruption.kind === 'kill') await killAll(running);
   else if (wasInterrupted) running.child.kill('SIGTERM');
   rmSync(`${log}.hold`);
   const { status, stderr } = await running.ended;
-  return { started: linesOf(readFileSync(log, 'utf8')), status, wasInterrupted, said: stderr };
+  return { started: started(), status, wasInterrupted, said: stderr };
 };
 
 export const commandLine = (context: TestContext): Product => ({
   dryRun: async ({ cwd, options, command }) => {
     const words = ['run', '--dry-run', '--verbose', ...options, '--', ...command];
-    const { status, stdout, stderr } = await flockstep(context, words, { cwd }).ended;
+    const { status, stdout, stderr } = await inProcess(words, { cwd });
     assert.equal(status, 0, stderr);
     const count = (title: string): number =>
       linesOf(stderr).filter((line) => line.startsWith(`flockstep: ${title}: `)).length;
@@ -60,7 +67,7 @@ export const commandLine = (context: TestContext): Product => ({
   run: (invocation) => run(context, invocation),
   results: async ({ cwd, output }) => {
     const words = ['results', '--jsonl', output];
-    const { status, stdout, stderr } = await flockstep(context, words, { cwd }).ended;
+    const { status, stdout, stderr } = await inProcess(words, { cwd });
     assert.equal(status, 0, stderr);
     return linesOf(stdout).map((line): Row => {
       const row = JSON.parse(line) as { status: Row['status']; last: string; current: string };
