@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
 import { isInspection, type Inspection } from '../../src/records/generated/inspection.ts';
 import { flockstep, type Ended } from './cli-helpers.ts';
+import { command } from '../support/command.ts';
 
 export type File = Inspection['files'][number];
 
@@ -11,9 +12,10 @@ export const run = (
   words: readonly string[],
   stdin?: string,
 ): Promise<Ended> =>
-  flockstep(context, ['inspect', ...words], stdin === undefined ? {} : { stdin }).ended;
+  stdin === undefined
+    ? command(['inspect', ...words])
+    : flockstep(context, ['inspect', ...words], { stdin }).ended;
 
-/** One look at many files: starting a process for each would cost more than it shows. */
 export const looked = async (
   context: TestContext,
   paths: readonly string[],

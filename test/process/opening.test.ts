@@ -2,13 +2,15 @@
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { chmodSync, cpSync, mkdirSync, readdirSync, renameSync, rmSync } from 'node:fs';
-import { symlinkSync } from 'node:fs';
+import { mkdtempSync, symlinkSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { test, type TestContext } from 'node:test';
+import { after, before, test, type TestContext } from 'node:test';
+import { tmpdir } from 'node:os';
 import { readResults } from 'flockstep';
 import { layout } from '../../src/records/layout.ts';
 import { temporaryDirectory } from '../support/fs.ts';
-import { flockstep, type Ended } from './cli-helpers.ts';
+import { type Ended } from './cli-helpers.ts';
+import { command } from '../support/command.ts';
 
 /** The item `silent` leaves nothing in the output directory, so only the ledger knows it. */
 const JOB = ['--', 'sh', '-c', 'test "$0" = silent || echo "$0"', '{}', ':::', 'loud', 'silent'];
@@ -39,15 +41,20 @@ interface Site {
   readonly say: (words: readonly string[], environment?: Record<string, string>) => Promise<Ended>;
 }
 
-/** `out` holds a job with its records inside, and `deep/er/far` one with them in `deep/records`. */
-const makeSite = async (t: TestContext): Promise<Site> => {
-  const cwd = temporaryDirectory(t);
-  const at = (path: string): string => join(cwd, path);
-  const say: Site['say'] = (words, environment = {}) =>
-    flockstep(t, words, { cwd, environment }).ended;
+const template = mkdtempSync(join(tmpdir(), 'flockstep-opening-'));
+after(() => rmSync(template, { recursive: true, force: true }));
+before(async () => {
   const apart = ['--output', 'deep/er/far', '--dir', 'deep/records'];
   for (const place of [['--output', 'out'], apart])
-    assert.equal((await say(['run', ...place, ...JOB])).status, 0);
+    assert.equal((await command(['run', ...place, ...JOB], { cwd: template })).status, 0);
+});
+
+/** `out` holds a job with its records inside, and `deep/er/far` one with them in `deep/records`. */
+const makeSite = (t: TestContext): Site => {
+  const cwd = temporaryDirectory(t);
+  const at = (path: string): string => join(cwd, path);
+  const say: Site['say'] = (words, environment = {}) => command(words, { cwd, environment });
+  cpSync(template, cwd, { recursive: true });
   return { cwd, at, say };
 };
 
@@ -67,7 +74,7 @@ const namesIn = async (options: Parameters<typeof readResults>[0]): Promise<unkn
 };
 
 test('all readers follow symbolic links to a job and above it', async (t) => {
-  const site = await makeSite(t);
+  const site = makeSite(t);
   const { at } = site;
   cpSync(at('out'), at('moved'), { recursive: true });
   renameSync(at('moved/.flockstep'), at('moved-records'));
@@ -97,7 +104,7 @@ test('all readers follow symbolic links to a job and above it', async (t) => {
 test('all readers refuse a place without a job in the same line', async (t) => {
   const cwd = temporaryDirectory(t);
   const at = (path: string): string => join(cwd, path);
-  const site: Site = { cwd, at, say: (words) => flockstep(t, words, { cwd }).ended };
+  const site: Site = { cwd, at, say: (words) => command(words, { cwd }) };
   mkdirSync(at('empty'));
   symlinkSync('nowhere', at('dangling'));
   const causes = {
@@ -118,7 +125,7 @@ test('all readers refuse a place without a job in the same line', async (t) => {
 });
 
 test('masters that met and never opened their job have left no job and no damage', async (t) => {
-  const site = await makeSite(t);
+  const site = makeSite(t);
   const dir = site.at('out/.flockstep');
   const [epoch = ''] = readdirSync(join(dir, layout.epochs));
   for (const path of [layout.job(epoch), layout.ledger(epoch), layout.logs(epoch), '../results'])
@@ -135,7 +142,7 @@ test('masters that met and never opened their job have left no job and no damage
 });
 
 test('of a retired job, or one without its records, only the results can be read', async (t) => {
-  const site = await makeSite(t);
+  const site = makeSite(t);
   assert.equal((await site.say(['gc', 'out', '--yes', '--retire'])).status, 0);
   rmSync(site.at('deep/records'), { recursive: true });
   for (const place of ['out', 'deep/er/far']) {
@@ -149,7 +156,7 @@ test('of a retired job, or one without its records, only the results can be read
 });
 
 test('`logs` shows the job that the others show, and works without its records', async (t) => {
-  const site = await makeSite(t);
+  const site = makeSite(t);
   const dir = site.at('out/.flockstep');
   const [epoch = ''] = readdirSync(join(dir, layout.epochs));
   mkdirSync(join(dir, layout.logs('0'.repeat(64))), { recursive: true });
@@ -161,13 +168,13 @@ test('`logs` shows the job that the others show, and works without its records',
 });
 
 test('an operand wins over the environment, and is not dropped without a word', async (t) => {
-  const { say } = await makeSite(t);
+  const { say } = makeSite(t);
   const epochOf = ({ stdout }: Ended): unknown => (JSON.parse(stdout) as { epoch: string }).epoch;
   const own = epochOf(await say(['status', 'out', '--json']));
   const other = { FLOCKSTEP_DIR: 'deep/records', FLOCKSTEP_OUTPUT: 'deep/er/far' };
-  for (const command of ['status', 'why', 'verify', 'gc']) {
-    const ended = await say([command, 'out', '--json'], other);
-    assert.deepEqual([ended.status, epochOf(ended), ended.stderr], [0, own, ''], command);
+  for (const name of ['status', 'why', 'verify', 'gc']) {
+    const ended = await say([name, 'out', '--json'], other);
+    assert.deepEqual([ended.status, epochOf(ended), ended.stderr], [0, own, ''], name);
   }
   assert.notEqual(epochOf(await say(['status', '--json'], other)), own);
   const both = await say(['status', 'out', '--dir', 'deep/records', '--json']);
@@ -180,12 +187,12 @@ test('an operand wins over the environment, and is not dropped without a word', 
 
 const skip = process.getuid?.() === 0 ? false : 'needs root, to be two users';
 
-test('another user reads a job as far as its modes allow', { skip }, async (t) => {
-  const { cwd, at } = await makeSite(t);
+test('another user reads a job as far as its modes allow', { skip }, (t) => {
+  const { cwd, at } = makeSite(t);
   chmodSync(cwd, 0o755);
   const asUser = resolve(import.meta.dirname, '../support/as-user.js');
-  const ask = ({ words, after = [] }: Reader) =>
-    spawnSync(process.execPath, [asUser, '54321', ...words, 'out', ...after], {
+  const ask = ({ words, after: operands = [] }: Reader) =>
+    spawnSync(process.execPath, [asUser, '54321', ...words, 'out', ...operands], {
       cwd,
       encoding: 'utf8',
     });

@@ -8,6 +8,7 @@ import { isQualification, type Qualification } from '../../src/records/generated
 import { golden, maskRun } from '../support/golden.ts';
 import { flockstep, makeGround, reportIn, waitUntil, type Ended } from './cli-helpers.ts';
 import { capture } from '../support/processes.ts';
+import { command } from '../support/command.ts';
 
 const CLIENT_MASTER = resolve(import.meta.dirname, '../support/qualify-master.js');
 
@@ -86,7 +87,7 @@ test('two clients: exit 0 on both, the same transcript, everything told and kept
     assert.equal(record.visibility?.verdict, 'seen');
     assert.equal(record.visibility?.measurements.length, 6);
   }
-  const verified = await flockstep(context, ['verify', dir, '--json']).ended;
+  const verified = await command(['verify', dir, '--json']);
   assert.equal(verified.status, 0, verified.stdout);
   const epoch = records[0]?.epoch ?? '';
   assert.equal(readdirSync(join(dir, 'epochs', epoch, 'evidence')).length, 13);
@@ -132,16 +133,15 @@ test('an unfinished job is neither touched nor in the way, and resumes afterward
   const interrupted = await first.ended;
   assert.equal(interrupted.status, 75, interrupted.stderr);
   const { epoch } = reportIn(interrupted);
-  const qualified = await flockstep(context, ['qualify', '--dir', dir, '--size', '1', '--json'])
-    .ended;
+  const qualified = await command(['qualify', '--dir', dir, '--size', '1', '--json']);
   assert.equal(qualified.status, 1, qualified.stderr);
   assert.deepEqual([recordIn(qualified).epoch, recordIn(qualified).view], [epoch, 2]);
-  const second = await flockstep(context, [...run, ground.quick, '{}']).ended;
+  const second = await command([...run, ground.quick, '{}']);
   assert.equal(second.status, 0, second.stderr);
   const report = reportIn(second);
   assert.deepEqual([report.epoch, report.view, report.published], [epoch, 3, 6]);
   assert.equal(report.renewals, null, 'one client has nothing to renew');
-  const verified = await flockstep(context, ['verify', dir, '--output', output]).ended;
+  const verified = await command(['verify', dir, '--output', output]);
   assert.equal(verified.status, 0, verified.stderr);
   assert.match(
     verified.stdout,
@@ -162,12 +162,12 @@ test('what cannot be asked is refused in one line', async (context) => {
     [['--dir', foreign, '--size', '1'], 69],
   ];
   for (const [words, status] of cases) {
-    const end = await flockstep(context, ['qualify', ...words]).ended;
+    const end = await command(['qualify', ...words]);
     assert.equal(end.status, status, end.stderr);
     golden(context, maskRun(end.stderr));
   }
   const words = ['--create', '--dir', join(path, 'q'), '--size', '2', '--rank', '0'];
-  const alone = await flockstep(context, ['qualify', ...words, '--join-timeout', '0.5']).ended;
+  const alone = await command(['qualify', ...words, '--join-timeout', '0.5']);
   assert.equal(alone.status, 69, alone.stderr);
   assert.match(alone.stderr, /1 of 2 .*E_RENDEZVOUS/);
 });

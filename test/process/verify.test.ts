@@ -22,6 +22,7 @@ import { auditDirectory } from '../../src/job/audit.ts';
 import { golden } from '../support/golden.ts';
 import { flockstep } from './cli-helpers.ts';
 import { temporaryDirectory } from '../support/fs.ts';
+import { command } from '../support/command.ts';
 
 /** A finished job of two views, made once; each test tampers with a copy of its own. */
 interface Job {
@@ -232,11 +233,8 @@ describe('verify', () => {
     mkdirSync(input);
     const run = async (): Promise<void> => {
       const words = ['run', '--input', input, '--output', join(origin, 'out'), '--shards', '4'];
-      const command = ['--', 'sh', '-c', 'cat "$0"; cp "$0" "$1/x"', '{}', '{out}'];
-      const after: (() => unknown)[] = [];
-      const context = { after: (end: () => unknown) => after.push(end) } as unknown as TestContext;
-      const ended = await flockstep(context, [...words, '--workers', '1', ...command]).ended;
-      for (const end of after) await end();
+      const work = ['--', 'sh', '-c', 'cat "$0"; cp "$0" "$1/x"', '{}', '{out}'];
+      const ended = await command([...words, '--workers', '1', ...work]);
       assert.equal(ended.status, 0, ended.stderr);
     };
     for (let index = 0; index < 8; index++) writeFileSync(join(input, `${index}`), `${index}\n`);
@@ -285,12 +283,12 @@ describe('verify', () => {
   it('says so with exit 1 and a line for each', async (test) => {
     const job = copyFor(test);
     rmSync(firstResult(job));
-    const ended = await flockstep(test, ['verify', job.dir, '--output', job.output]).ended;
+    const ended = await command(['verify', job.dir, '--output', job.output]);
     assert.equal(ended.status, 1);
     assert.match(ended.stdout, /1 statement not true: job/);
     assert.match(ended.stdout, /out\/results\/.*: is missing, the ledger says done/);
     // Without the output directory nothing is said about it.
-    assert.equal((await flockstep(test, ['verify', job.dir]).ended).status, 0);
+    assert.equal((await command(['verify', job.dir])).status, 0);
   });
 
   it('refuses what is no coordination directory with 69', async (test) => {
@@ -301,7 +299,7 @@ describe('verify', () => {
     const empty = join(job.output, 'empty');
     mkdirSync(empty);
     for (const dir of [join(job.output, 'absent'), link, empty] as const) {
-      const ended = await flockstep(test, ['verify', dir]).ended;
+      const ended = await command(['verify', dir]);
       assert.equal(ended.status, 69, ended.stderr);
       golden(test, ended.stderr);
     }
