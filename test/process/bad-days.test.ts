@@ -1,6 +1,6 @@
 /** What happens to masters on a cluster: they sleep, and they come back after a failure of their node. */
 import assert from 'node:assert/strict';
-import { test, type TestContext } from 'node:test';
+import { describe, test, type TestContext } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { master } from './bad-input-helpers.ts';
 import { makeGround, waitUntil, type Ground, type Running, begun } from './cli-helpers.ts';
@@ -8,8 +8,8 @@ import { publishedResults } from './targets/support.ts';
 import { signalEach, withDescendants } from '../support/processes.ts';
 
 const ITEMS = 6;
-const TTL_S = 3;
-const SLEEP_MS = 2 * TTL_S * 1_000;
+const TTL_S = 10;
+const SLEEP_MS = (TTL_S + 2) * 1_000;
 
 const signal = (running: readonly Running[], name: NodeJS.Signals): void => {
   for (const { child } of running)
@@ -30,28 +30,30 @@ const assertDone = async (running: readonly Running[], ground: Ground): Promise<
   assert.equal(publishedResults(ground.output).length, ITEMS);
 };
 
-for (const size of [1, 2])
-  test(`C3 ${size === 1 ? 'a master alone' : 'all masters'} may sleep for longer than the member TTL`, async (context) => {
-    const ground = makeGround(context, ITEMS);
-    const masters = startMasters(context, ground, size);
-    await waitUntil(() => begun(ground) === size, 'the masters to work');
-    signal(masters, 'SIGSTOP');
-    await sleep(SLEEP_MS);
-    signal(masters, 'SIGCONT');
-    ground.allow();
-    await assertDone(masters, ground);
-    assert.equal(begun(ground), ITEMS, 'what ran before was not run again');
-  });
+describe('bad days', { concurrency: true }, () => {
+  for (const size of [1, 2])
+    test(`C3 ${size === 1 ? 'a master alone' : 'all masters'} may sleep for longer than the member TTL`, async (context) => {
+      const ground = makeGround(context, ITEMS);
+      const masters = startMasters(context, ground, size);
+      await waitUntil(() => begun(ground) === size, 'the masters to work');
+      signal(masters, 'SIGSTOP');
+      await sleep(SLEEP_MS);
+      signal(masters, 'SIGCONT');
+      ground.allow();
+      await assertDone(masters, ground);
+      assert.equal(begun(ground), ITEMS, 'what ran before was not run again');
+    });
 
-test('C5 masters that are started again join the survivor of their run', async (context) => {
-  const ground = makeGround(context, ITEMS);
-  const first = startMasters(context, ground, 2);
-  await waitUntil(() => begun(ground) === 2, 'the masters to work');
-  const [survivor, lost] = first;
-  assert.ok(survivor !== undefined && lost !== undefined);
-  signal([lost], 'SIGKILL');
-  const again = startMasters(context, ground, 2);
-  await waitUntil(() => begun(ground) >= 4, 'those who came again to work');
-  ground.allow();
-  await assertDone([survivor, ...again], ground);
+  test('C5 masters that are started again join the survivor of their run', async (context) => {
+    const ground = makeGround(context, ITEMS);
+    const first = startMasters(context, ground, 2);
+    await waitUntil(() => begun(ground) === 2, 'the masters to work');
+    const [survivor, lost] = first;
+    assert.ok(survivor !== undefined && lost !== undefined);
+    signal([lost], 'SIGKILL');
+    const again = startMasters(context, ground, 2);
+    await waitUntil(() => begun(ground) >= 4, 'those who came again to work');
+    ground.allow();
+    await assertDone([survivor, ...again], ground);
+  });
 });

@@ -5,7 +5,6 @@ import { existsSync, mkdtempSync, readFileSync, readdirSync, rmSync } from 'node
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
-import { setTimeout as delay } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { RealDirectory } from '../../src/fs/directory.ts';
 import { FileLocks } from '../../src/fs/locks/locks.ts';
@@ -13,11 +12,15 @@ import { layout } from '../../src/records/layout.ts';
 import { makeLedger } from '../../src/ledger/selection/job-record.ts';
 import { incarnationOf, newItem, seeded } from '../support/ledger-world.ts';
 import { realLedger, type ChildOptions } from './ledger-child.ts';
+import { isLong } from '../support/long.ts';
+import { waitUntil } from '../support/wait.ts';
 
 const child = fileURLToPath(new URL('ledger-child.js', import.meta.url));
 const epoch = 'e'.repeat(64);
 const SHARDS = 8;
 const MASTERS = 4;
+const ITEMS = isLong ? 5000 : 1000;
+const KILLED_VIEWS = isLong ? 6 : 2;
 
 interface Scene {
   readonly directory: string;
@@ -117,10 +120,10 @@ const assertUnique = (lines: readonly string[], what: string): void => {
 };
 
 for (const lie of [false, true])
-  test(`${MASTERS} processes, 5000 items, ${lie ? 'locks that everybody gets' : 'flock'}: each granted once`, async (context) => {
+  test(`${MASTERS} processes, ${ITEMS} items, ${lie ? 'locks that everybody gets' : 'flock'}: each granted once`, async (context) => {
     const stage = scene(context);
     const members = Array.from({ length: MASTERS + 1 }, (_, index) => incarnationOf(index));
-    await importItems(stage.directory, 1, members, 5000);
+    await importItems(stage.directory, 1, members, ITEMS);
     const all = members.slice(0, MASTERS).map((_, index) => stage.start(1, members, index, lie));
     assert.deepEqual(
       await Promise.all(all.map((one) => one.ended)),
@@ -128,7 +131,7 @@ for (const lie of [false, true])
     );
     const granted = stage.told('grant');
     assertUnique(granted, 'granted');
-    assert.equal(granted.length, 5000);
+    assert.equal(granted.length, ITEMS);
     assert.deepEqual(stage.told('done').sort(), granted.sort());
     assertContiguous(stage.directory);
   });
@@ -136,19 +139,19 @@ for (const lie of [false, true])
 test('processes killed at random, view after view: what was told stands, the rest is done by others', async (context) => {
   const stage = scene(context);
   const random = seeded(7);
-  const count = 3000;
+  const count = 500 * KILLED_VIEWS;
   let view = 1;
   let born = 0;
   const newborn = (): string => incarnationOf(born++);
   await importItems(stage.directory, view, [newborn()], count);
   let killed = 0;
-  for (; view <= 6; view++) {
+  for (; view <= KILLED_VIEWS; view++) {
     const members = Array.from({ length: 3 }, newborn);
     const all = members.map((_, index) => stage.start(view + 1, members, index, view % 2 === 0));
     // Each view gets somewhere before it is killed, however slow the machine is.
     const enough = stage.told('grant').length + 20 + 300 * random();
-    const deadline = performance.now() + 20_000;
-    while (stage.told('grant').length < enough && performance.now() < deadline) await delay(3);
+    const haveEnded = (): boolean => all.every((one) => one.process.exitCode !== null);
+    await waitUntil(() => stage.told('grant').length >= enough || haveEnded(), 'some grants');
     for (const one of all) if (one.process.kill('SIGKILL')) killed++;
     await Promise.all(all.map((one) => one.ended));
     assertContiguous(stage.directory);
