@@ -35,9 +35,9 @@ import { isLong, publishedResults, reportOf, startCli } from './targets/support.
 const SEED = Number(process.env['FLOCKSTEP_FIRST_SEED'] ?? 1);
 const SIZE = isLong
   ? { masters: 8, items: 20_000, events: 200, actions: 120 }
-  : { masters: 4, items: 180, events: 9, actions: 9 };
-const TTL_MS = 3_000;
-const BLOCKED_MS = isLong ? 15_000 : 5_000;
+  : { masters: 4, items: 120, events: 9, actions: 9 };
+const TTL_MS = isLong ? 3_000 : 6_000;
+const BLOCKED_MS = isLong ? 15_000 : 8_000;
 /** An event comes when its part of the items was begun, or when nothing moves for so long. */
 const STILL_MS = 10_000;
 const WORKERS = 2;
@@ -101,7 +101,7 @@ class Storm {
         ...environment,
         ...more,
         ...(preload === '' ? {} : { LD_PRELOAD: preload }),
-        ...{ ITEM_S: isLong ? '0.02' : '0.3', BLOCKED_MS: `${BLOCKED_MS}` },
+        ...{ ITEM_S: isLong ? '0.02' : '0.5', BLOCKED_MS: `${BLOCKED_MS}` },
       },
     });
     this.members.push(member);
@@ -283,22 +283,24 @@ const weather = async (context: TestContext, name: string, lie: Lie | null): Pro
 test('a steered storm: each request has its effect, and each result is published once and whole', (context) =>
   weather(context, 'honest', null));
 
-describe(
-  'locks that lie from the middle on, and are not proved again',
-  { skip: shimMissing },
-  () => {
-    const shim = shimForSuite();
-    const lie = (everywhere: boolean): Lie => ({
-      environment: shim.environment,
-      begin: () => shim.set([`flock grant - * ${everywhere ? '*' : '/locks/'}`]),
-      end: () => shim.set([]),
-      everywhere,
-    });
+// In the short form, model/storm, process/ledger-claims and fault/renewal-locks have lying locks.
+if (isLong)
+  describe(
+    'locks that lie from the middle on, and are not proved again',
+    { skip: shimMissing },
+    () => {
+      const shim = shimForSuite();
+      const lie = (everywhere: boolean): Lie => ({
+        environment: shim.environment,
+        begin: () => shim.set([`flock grant - * ${everywhere ? '*' : '/locks/'}`]),
+        end: () => shim.set([]),
+        everywhere,
+      });
 
-    test('those of shards: no item is granted twice', (context) =>
-      weather(context, 'lying shards', lie(false)));
+      test('those of shards: no item is granted twice', (context) =>
+        weather(context, 'lying shards', lie(false)));
 
-    test('all: no item is granted twice, whether it is noticed or not', (context) =>
-      weather(context, 'lying', lie(true)));
-  },
-);
+      test('all: no item is granted twice, whether it is noticed or not', (context) =>
+        weather(context, 'lying', lie(true)));
+    },
+  );

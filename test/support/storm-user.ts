@@ -5,7 +5,7 @@
  * request is then compared with the witness of executions and with the published results.
  */
 import assert from 'node:assert/strict';
-import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -61,6 +61,9 @@ export class StormUser {
     if (action !== 'gc') return this[action](isKilled);
     const ended = await this.run(['gc', '--yes'], isKilled);
     assert.ok(ended.signal === 'SIGKILL' || ended.status === 0, ended.stdout + ended.stderr);
+    // The lock of a killed collection would refuse the next one until it expires.
+    if (ended.signal === 'SIGKILL')
+      rmSync(join(this.storm.ground.directory, 'gc.lock'), { recursive: true, force: true });
   }
 
   private requestsOf(kind: string): number {

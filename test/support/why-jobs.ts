@@ -6,6 +6,7 @@ import { test, type TestContext } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isWhy, type Why } from '../../src/records/generated/why.ts';
 import { flockstep, waitUntil, type Ground, type Running } from '../process/cli-helpers.ts';
+import { command } from './command.ts';
 
 export interface WhyJob {
   readonly masters?: number;
@@ -63,9 +64,12 @@ export const startJob = (context: TestContext, ground: Ground, job: WhyJob): Run
 export const whyOf = async (
   context: TestContext,
   dir: string,
-  environment: Record<string, string> = {},
+  environment?: Record<string, string>,
 ): Promise<Why> => {
-  const ended = await flockstep(context, ['why', dir, '--json'], { environment }).ended;
+  const words = ['why', dir, '--json'];
+  const ended = await (environment === undefined
+    ? command(words)
+    : flockstep(context, words, { environment }).ended);
   assert.notEqual(ended.stdout, '', ended.stderr);
   const record: unknown = JSON.parse(ended.stdout);
   assert.ok(isWhy(record), ended.stdout);
@@ -84,9 +88,9 @@ export const whyOnce = async (context: TestContext, dir: string, cause: string):
   }
 };
 
-/** A command that tells who runs it, takes its time and prints its input. */
+/** A command that tells who runs it, takes its time and prints its input. Root's never ends. */
 export const busy = ({ path }: Ground): string[] => {
-  const script = `echo "begin $WHO" >>"${join(path, 'marks')}"; sleep 0.2; cat "$1"`;
+  const script = `echo "begin $WHO" >>"${join(path, 'marks')}"; [ $WHO = 0 ] && sleep 3600; sleep 0.5; cat "$1"`;
   return ['sh', '-c', script, 'sh', '{}'];
 };
 
