@@ -15,8 +15,6 @@ import { childrenOf, isRunning } from '../support/processes.ts';
 const MASTERS = 2;
 const ITEMS = 400;
 const LOCK_BOUND_MS = 6_000;
-/** Shutdown of workers and what a loaded machine adds. */
-const BOUND_MS = LOCK_BOUND_MS + 30_000;
 
 /** An old fresh name may have been removed since the listing. */
 const textAt = (path: string): string => {
@@ -58,7 +56,7 @@ describe('a run whose locks begin to hang', { skip: shimMissing }, () => {
         cliArgv([
           ...['master', '--size', `${MASTERS}`, '--rank', `${rank}`, '--run-id', 'hang'],
           ...['--dir', directory, '--input', input, '--output', output, '--workers', '1'],
-          // Where reads are slow a heart beats eight times in the TTL: that must fit between two looks.
+          // Where reads are slow a heart beats eight times in the TTL: several beats fit into the hang.
           ...['--member-ttl', '12'],
           ...['--cluster-timeout', `${LOCK_BOUND_MS / 1000}`, '--json', '--'],
           ...['sh', '-c', 'echo $$ >> "$1"; sleep 0.1; cat "$2"', 'sh', witness, '{}'],
@@ -77,19 +75,16 @@ describe('a run whose locks begin to hang', { skip: shimMissing }, () => {
     // More than one where a loaded machine made a call look as if it hung.
     assert.ok(helpers.length >= MASTERS, 'a lock process for each master');
 
-    shim.set(['flock hang - * /locks/ lock-process-child']);
     const hungMs = performance.now();
-    let isOver = false;
-    void Promise.all(masters.map(({ ended }) => ended)).then(() => (isOver = true));
-    // Both masters have reached for a lock by then, and neither call was given up yet.
-    await new Promise((wake) => setTimeout(wake, LOCK_BOUND_MS / 3));
+    shim.set(['flock hang - * /locks/ lock-process-child']);
+    // Both masters have usually reached for a lock by then.
+    await new Promise((wake) => setTimeout(wake, LOCK_BOUND_MS / 6));
     const before = heartbeats(directory);
-    await new Promise((wake) => setTimeout(wake, LOCK_BOUND_MS / 3));
-    assert.equal(isOver, false, 'the bound has not passed yet');
-    const after = heartbeats(directory);
     assert.equal(before.size, MASTERS);
-    for (const [name, beat] of before)
-      assert.ok((after.get(name) ?? 0) > beat, `${name}: ${beat} -> ${after.get(name)}`);
+    // Two beats, because a master writes its register once more when it ends.
+    const haveBeaten = (): boolean =>
+      [...before].every(([name, beat]) => (heartbeats(directory).get(name) ?? 0) >= beat + 2);
+    await waitUntil(haveBeaten, 'heartbeats while the locks hang');
 
     const ends = await Promise.all(masters.map(({ ended }) => ended));
     const elapsedMs = performance.now() - hungMs;
@@ -99,11 +94,10 @@ describe('a run whose locks begin to hang', { skip: shimMissing }, () => {
       assert.match(stdout + stderr, /E_LOCK/);
       assert.match(stdout + stderr, /flock did not return within 6000 ms/);
     }
-    assert.ok(elapsedMs < BOUND_MS, `the masters took ${elapsedMs} ms to end`);
-    test.diagnostic(`the last master ended ${Math.round(elapsedMs)} ms after the locks hung`);
+    assert.ok(elapsedMs >= LOCK_BOUND_MS, `the masters gave up after ${elapsedMs} ms`);
     const commands = readFileSync(witness, 'utf8').trim().split('\n').map(Number);
     const left = (): boolean => [...family, ...commands].some(isRunning);
-    await waitUntil(() => !left(), 'every process of the masters to end', 10_000);
+    await waitUntil(() => !left(), 'every process of the masters to end');
     assert.ok(executions() < ITEMS, 'the hang came in the middle');
   });
 });

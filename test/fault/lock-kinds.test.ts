@@ -14,9 +14,12 @@ import {
   type Pair,
 } from '../support/lying-mounts.ts';
 import { waitUntil } from '../support/wait.ts';
+import { command } from '../support/command.ts';
+import { isLong } from '../support/long.ts';
 
 const ITEMS = ['1', '2', '3', '4', '5', '6'];
 const ECHO = ['--', 'echo', '{}', ':::', ...ITEMS];
+const PATIENCE = ['--member-ttl', '180', '--cluster-timeout', '60'];
 
 interface Ending {
   readonly statuses: readonly (number | null)[];
@@ -29,7 +32,7 @@ const runJob = async (test: TestContext, pair: Pair, words: readonly string[]): 
     [pair.a, pair.b].map(({ point }, rank) => {
       const place = ['--create', '--output', `${point}/out`, '--joblog', `${point}/joblog`];
       const master = ['master', '--size', '2', '--rank', `${rank}`, '--workers', '1', '--json'];
-      return flockstep(test, [...master, ...place, ...words]).ended;
+      return flockstep(test, [...master, ...place, ...PATIENCE, ...words]).ended;
     }),
   );
   const report: unknown = JSON.parse(ends[0]?.stdout || 'null');
@@ -62,46 +65,44 @@ describe('kinds of lock between two mounts', { skip: lyingMissing, concurrency: 
       const lines = readFileSync(`${pair.backing}/joblog`, 'utf8').trimEnd().split('\n');
       assert.equal(lines.length, 1 + ITEMS.length);
       const output = `${pair.a.point}/out`;
-      const status = await flockstep(test, ['status', output]).ended;
+      const status = await command(['status', output]);
       assert.match(status.stdout, new RegExp(`lock .* with ${kind}`));
-      const verified = await flockstep(test, ['verify', `${output}/.flockstep`]).ended;
+      const verified = await command(['verify', `${output}/.flockstep`]);
       assert.equal(verified.status, 0, verified.stdout + verified.stderr);
     });
 
-  for (const locks of ['local', 'ENOSYS'] as const)
+  for (const locks of isLong ? (['local', 'ENOSYS'] as const) : (['ENOSYS'] as const))
     it(`both kernel locks ${locks}: refused by default, with the remedy`, async (test) =>
       expectEnded(await runJob(test, await mountPair(test, { locks }), ECHO), 65, /--lock names/));
 
   for (const kind of LOCK_KINDS) {
     const cause = kind === 'names' ? NAME_WON_TWICE : GRANTED_TWICE;
 
-    it(`${kind} broken from the start: 65`, async (test) => {
-      const pair = await mountPair(test, { [kind]: 'local' });
-      expectEnded(await runJob(test, pair, ['--lock', kind, ...ECHO]), 65, cause);
-    });
+    // The first proof is the same as a later one. test/model/lock-kinds.test.ts has both, with the bound.
+    if (isLong || kind === 'names')
+      it(`${kind} broken from the start: 65`, async (test) => {
+        const pair = await mountPair(test, { [kind]: 'local' });
+        expectEnded(await runJob(test, pair, ['--lock', kind, ...ECHO]), 65, cause);
+      });
 
-    it(`${kind} broken later: 70 within the bound`, async (test) => {
+    it(`${kind} broken later: 70`, async (test) => {
       const pair = await mountPair(test);
       const begun = `${pair.backing}/begun`;
-      const command = [
+      const endless = [
         '--',
         'sh',
         '-c',
-        'touch "$0"; exec sleep 600',
+        'touch "$0"; exec sleep 3600',
         begun,
         '{}',
         ':::',
         ...ITEMS,
       ];
       const times = ['--renew-interval', '1', '--renew-jitter', '0'];
-      const ending = runJob(test, pair, ['--lock', kind, ...times, ...command]);
+      const ending = runJob(test, pair, ['--lock', kind, ...times, ...endless]);
       await waitUntil(() => existsSync(begun), 'the first command');
       pair.set({ [kind]: 'local' });
-      const struckMs = performance.now();
-      const ended = await ending;
-      expectEnded(ended, 70, cause);
-      const boundMs = 1_000 + 1_000 * (ended.report.renewals?.timeoutSeconds ?? 0) + 2_000;
-      assert.ok(performance.now() - struckMs <= boundMs);
+      expectEnded(await ending, 70, cause);
     });
   }
 

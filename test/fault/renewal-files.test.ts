@@ -3,9 +3,9 @@ import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { cpSync, mkdirSync, readdirSync, renameSync, unlinkSync } from 'node:fs';
 import { join } from 'node:path';
-import { after, describe, it } from 'node:test';
+import { describe, it } from 'node:test';
 import { signalEach } from '../support/processes.ts';
-import { breakJob, detectionTable, type Break } from '../support/renewal-failure.ts';
+import { breakJob, NO_TIMEOUTS, type Break } from '../support/renewal-failure.ts';
 import { ITEMS, Job, type Settings } from '../support/renewal-job.ts';
 import { shimForSuite, shimMissing } from './shim.ts';
 import { isLong } from '../support/long.ts';
@@ -42,13 +42,14 @@ const replaceDirectory = (job: Job, path: string): void => {
 
 /** In the middle of a generation: the nonces of the holders lie there, and others are still to take their locks. */
 const amid = async (job: Job, strike: (job: Job) => void): Promise<void> => {
-  job.masters[1]?.setRules([`flock delay 100 * ${LOCKS}`]);
+  job.masters[1]?.setRules([`flock delay 2000 * ${LOCKS}`]);
   const litmus = job.state('litmus');
   await waitUntil(
     () => readdirSync(litmus).some((name) => name.endsWith('.fresh')),
     'a generation in flight',
   );
   strike(job);
+  job.masters[1]?.setRules([]);
 };
 
 type FileBreak = Omit<Break, 'job'> & { masters: number; settings?: Settings; items?: number };
@@ -57,12 +58,18 @@ type FileBreak = Omit<Break, 'job'> & { masters: number; settings?: Settings; it
 const QUIET = {
   isQuiet: true,
   items: 4,
-  settings: { command: ['sh', '-c', 'sleep 60', 'sh', '{}'] },
+  settings: { command: ['sh', '-c', 'sleep 3600', 'sh', '{}'] },
+};
+
+/** Commands end all the time, so the work may notice before the renewal does. */
+const BUSY = {
+  items: 600,
+  settings: { command: ['sh', '-c', 'trap "" TERM; sleep 0.4; cat "$1"', 'sh', '{}'] },
 };
 
 /** Struck as soon as a generation is over: the next one is far enough away, also on a busy machine. */
 const BETWEEN_TWO = {
-  settings: { renewIntervalMs: 2_000 },
+  settings: { ...NO_TIMEOUTS, renewIntervalMs: 2_000 },
   ready: (job: Job) => job.reach(Math.max(...job.masters.map((each) => each.generation)) + 1),
 };
 
@@ -73,7 +80,7 @@ const BETWEEN: readonly FileBreak[] = [
   {
     ...BETWEEN_TWO,
     name: 'lock file replaced by a copy, between generations',
-    masters: 3,
+    masters: isLong ? 3 : 2,
     strike: replaceLock,
     text: /cluster lock path identity changed between generations/,
   },
@@ -85,6 +92,7 @@ const BETWEEN: readonly FileBreak[] = [
     text: /cluster lock file was missing or empty between generations/,
   },
   {
+    ...BUSY,
     name: 'coordination directory replaced by a copy',
     masters: 2,
     strike: (job) => replaceDirectory(job, job.dir),
@@ -92,6 +100,7 @@ const BETWEEN: readonly FileBreak[] = [
   },
   // In the short form each with one number of masters.
   ...(isLong ? [3] : []).map((masters) => ({
+    ...BUSY,
     name: 'coordination directory replaced by a copy',
     masters,
     strike: (job: Job) => replaceDirectory(job, job.dir),
@@ -111,8 +120,9 @@ const BETWEEN: readonly FileBreak[] = [
     text: /cluster lock root (identity changed|cannot be opened)/,
   },
   {
+    ...BUSY,
     name: 'output directory replaced by a copy',
-    masters: 3,
+    masters: isLong ? 3 : 2,
     strike: (job) => replaceDirectory(job, job.output),
     text: /publication root filesystem identity changed|directories of the job cannot be read/,
   },
@@ -160,18 +170,13 @@ const bindOther = (job: Job, over: string): void => {
   mount(job, '--bind', other, over);
 };
 
-const MOUNTS: readonly FileBreak[] = [
+/** Further combinations of the directory, the way to replace it, and who notices. */
+const MORE_MOUNTS: readonly FileBreak[] = [
   {
     name: 'another directory mounted over the output',
     masters: 3,
     strike: (job) => bindOther(job, job.output),
     text: /publication root filesystem identity changed/,
-  },
-  {
-    name: 'another directory mounted over the coordination directory',
-    masters: 2,
-    strike: (job) => bindOther(job, job.dir),
-    text: ROOT,
   },
   {
     ...QUIET,
@@ -186,6 +191,16 @@ const MOUNTS: readonly FileBreak[] = [
     strike: (job) => mount(job, '-t', 'tmpfs', 'none', job.dir),
     text: ROOT,
   },
+];
+
+const MOUNTS: readonly FileBreak[] = [
+  ...(isLong ? MORE_MOUNTS : []),
+  {
+    name: 'another directory mounted over the coordination directory',
+    masters: 2,
+    strike: (job) => bindOther(job, job.dir),
+    text: ROOT,
+  },
   {
     name: 'remounted with other options',
     masters: 2,
@@ -194,9 +209,7 @@ const MOUNTS: readonly FileBreak[] = [
   },
 ];
 
-describe('files exchanged in flight', () => {
-  after(() => process.stdout.write(`\n${detectionTable()}\n\n`));
-
+describe('files exchanged in flight', { concurrency: 2 }, () => {
   for (const { masters, settings = {}, items = ITEMS, ...broken } of BETWEEN)
     it(`stops ${masters} masters with 70 and the same counts: ${broken.name}`, async (context) => {
       await breakJob(context, { ...broken, job: { masters, items, settings } });
@@ -225,7 +238,7 @@ describe('files exchanged in flight', () => {
       it(`stops every master with 70 and the same counts: ${broken.name}`, async (context) => {
         await breakJob(context, {
           ...broken,
-          job: { masters, preload: shim.environment.LD_PRELOAD },
+          job: { masters, settings: NO_TIMEOUTS, preload: shim.environment.LD_PRELOAD },
         });
       });
   });

@@ -1,7 +1,7 @@
 /** Real masters whose lock begins to lie, fail or hang while they work: all of them stop, alike. */
-import { after, describe, it } from 'node:test';
+import { describe, it } from 'node:test';
 import { GRANTED_TWICE, LOCK_HANGS, ONE_LOCK_PER_CLIENT } from '../support/lock-failures.ts';
-import { breakJob, detectionTable } from '../support/renewal-failure.ts';
+import { breakJob, NO_TIMEOUTS } from '../support/renewal-failure.ts';
 import type { Job } from '../support/renewal-job.ts';
 import { shimForSuite, shimMissing } from './shim.ts';
 
@@ -19,11 +19,9 @@ interface Fault {
   /** Ranks that it strikes; all when left out. */
   readonly ranks?: readonly number[];
   readonly text: RegExp;
-  readonly allowance?: { readonly ms: number; readonly why: string };
+  /** Only the proof's deadline can reveal it. */
+  readonly hangs?: boolean;
 }
-
-/** Descriptors of a call that hangs are given up after a second, at the end of the litmus. */
-const CLOSE_GRACE = { ms: 1_000, why: '1 s: closing what hangs' };
 
 const FAULTS: readonly Fault[] = [
   {
@@ -67,25 +65,23 @@ const FAULTS: readonly Fault[] = [
     rule: `flock hang - * ${LOCK}`,
     ranks: [2],
     text: LOCK_HANGS,
-    allowance: CLOSE_GRACE,
+    hangs: true,
   },
 ];
 
-describe('a lock that breaks in flight', { skip: shimMissing }, () => {
+describe('a lock that breaks in flight', { skip: shimMissing, concurrency: 2 }, () => {
   const shim = shimForSuite();
-  after(() => process.stdout.write(`\n${detectionTable()}\n\n`));
 
-  for (const { name, masters, rule, ranks, text, allowance } of FAULTS)
+  for (const { name, masters, rule, ranks, text, hangs = false } of FAULTS)
     it(`stops every master with 70 and the same counts: ${name}`, async (context) => {
       await breakJob(context, {
         name,
-        job: { masters, preload: shim.environment.LD_PRELOAD },
+        job: { masters, settings: hangs ? {} : NO_TIMEOUTS, preload: shim.environment.LD_PRELOAD },
         strike: (job) => {
           if (ranks === undefined) onAll(job, rule);
           else for (const rank of ranks) job.masters[rank]?.setRules([rule]);
         },
         text,
-        ...(allowance === undefined ? {} : { allowance }),
       });
     });
 });

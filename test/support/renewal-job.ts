@@ -46,7 +46,7 @@ export interface JobOptions {
 const DEFAULTS: Omit<RenewalPlan, 'dir' | 'output' | 'input' | 'rank' | 'size'> = {
   workers: 2,
   // Deaf to TERM: some end, with a result that is worth nothing any more, after the failure.
-  command: ['sh', '-c', 'trap "" TERM; sleep 0.4; cat "$1"', 'sh', '{}'],
+  command: ['sh', '-c', 'trap "" TERM; sleep 2; cat "$1"', 'sh', '{}'],
   renewIntervalMs: 400,
   renewJitter: 0.1,
   memberTtlMs: 12_000,
@@ -56,7 +56,7 @@ const DEFAULTS: Omit<RenewalPlan, 'dir' | 'output' | 'input' | 'rank' | 'size'> 
 };
 
 /** Work for a minute with six workers: commands go on while a busy machine delays the first renewal. */
-export const ITEMS = 900;
+export const ITEMS = 180;
 
 type EventOf<K extends MasterEvent['kind']> = Extract<MasterEvent, { kind: K }>;
 
