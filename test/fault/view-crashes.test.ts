@@ -49,33 +49,27 @@ const SHORT: Readonly<Record<Kind, readonly Strike[]>> = {
   evict: [{ act: 'fsync 1 /views', phase: 'before' }],
   'new root': [{ act: 'unlock 1 /locks/0.N.lock', phase: 'before' }],
 };
-/** Another master may be quicker to propose on a busy machine. */
-const TRIES_MAX = 8;
-/** Work for 20 s with three masters. */
-const ITEMS_PER_STRIKE = 150;
+/** Work for a minute with three masters. What is left after the last strike takes no time. */
+const ITEMS_PER_STRIKE = 60;
+const ITEM_SECONDS = 3;
 
 describe('crash points of changes of a view', { skip: shimMissing, concurrency: 4 }, () => {
   const shim = shimForSuite();
 
-  /** Commands go on while a view changes, so a strike that missed has used up its job's items. */
   const eachOnce = async (context: TestContext, kind: Kind): Promise<void> => {
-    const left = [...SHORT[kind]];
-    for (let tries = 0; tries < TRIES_MAX && left.length > 0; tries++) {
-      const job = new ViewJob(context, shim, ITEMS_PER_STRIKE * left.length);
-      while (left[0] !== undefined && (await job.strike(kind, left[0]))) left.shift();
-      context.diagnostic(`${kind}: ${await job.complete()}`);
-    }
-    assert.deepEqual(left, [], 'each strike has killed a master');
+    const job = new ViewJob(context, shim, ITEMS_PER_STRIKE * SHORT[kind].length, ITEM_SECONDS);
+    for (const strike of SHORT[kind]) assert.ok(await job.strike(kind, strike), strike.act);
+    context.diagnostic(`${kind}: ${await job.complete()}`);
   };
 
   /** Each act at its first, second, … time, until it did not come to that in two transitions. */
   const everyTime = async (context: TestContext, kind: Kind): Promise<void> => {
-    const job = new ViewJob(context, shim, 20_000);
+    const job = new ViewJob(context, shim, 20_000, 0.4);
     for (const [act, phases] of ACTS)
       for (const phase of phases) {
         let times = 0;
         for (let misses = 0; misses < 2 && times < TIMES_MAX;) {
-          const strike = { act: act.replace(' ', ` ${times + 1} `), phase };
+          const strike = { act: act.replace(' ', ` ${times + 1} `), phase, mayMiss: true };
           if (await job.strike(kind, strike)) [times, misses] = [times + 1, 0];
           else misses += 1;
         }

@@ -7,7 +7,7 @@ import { existsSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { fileURLToPath } from 'node:url';
-import { publishedResults, start, startCli } from '../process/targets/support.ts';
+import { publishedResults, start } from '../process/targets/support.ts';
 import type { Shim } from '../../src/testing/index.ts';
 import { stormFault } from './storm-judge.ts';
 import {
@@ -23,9 +23,14 @@ import {
 } from './storm-processes.ts';
 import type { ViewMasterPlan } from './view-master.ts';
 import { waitUntil } from './wait.ts';
+import { command } from './command.ts';
 
 const MASTER = fileURLToPath(new URL('view-master.js', import.meta.url));
-const TTL_MS = 2_000;
+/**
+ * So long that no living master is dropped or overtaken as the proposer. A killed one is found
+ * sooner, because its process is gone (P-172).
+ */
+const TTL_MS = 30_000;
 const PATIENCE_MS = 90_000;
 /** Nobody waits for a lock that a dead master's helper still holds for longer than this. */
 const HELD_MS = 4_000;
@@ -41,6 +46,8 @@ export interface Strike {
    */
   readonly act: string;
   readonly phase: 'before' | 'half' | 'after';
+  /** The transition may have no such act, so the wait for it ends soon after the transition. */
+  readonly mayMiss?: boolean;
 }
 
 const pidsOf = (processes: readonly { readonly pid: number }[]): string =>
@@ -57,9 +64,11 @@ export class ViewJob {
   private living: Member[] = [];
   private readonly everybody: Member[] = [];
   private readonly gone: Member[] = [];
+  private readonly itemSeconds: number;
   private armed = 0;
 
-  constructor(context: TestContext, shim: Shim, items: number) {
+  constructor(context: TestContext, shim: Shim, items: number, itemSeconds: number) {
+    this.itemSeconds = itemSeconds;
     this.context = context;
     this.shim = shim;
     this.ground = makeGround(context, items);
@@ -83,7 +92,7 @@ export class ViewJob {
     const started = start(this.context, [process.execPath, MASTER, JSON.stringify(plan)], {
       ...this.shim.alone(this.rulesOf({ who }), []),
       WHO: who,
-      ITEM_S: '0.4',
+      ITEM_S: `${this.itemSeconds}`,
     });
     const state = { hasEnded: false, isGoing: false, stopped: [] };
     const member: Member = { ...started, ...state, who };
@@ -138,7 +147,7 @@ export class ViewJob {
 
   /**
    * The proposer of a transition dies at that act; who is left makes the next view and works in it.
-   * False: nobody died, because there was no such act, or another master was quicker.
+   * False: nobody died, because there was no such act.
    */
   async strike(kind: Kind, point: Strike): Promise<boolean> {
     await this.fill(kind === 'join' ? 2 : 3);
@@ -155,7 +164,7 @@ export class ViewJob {
       this.kill(victim);
     }
     const rest = (): Member[] => [...this.living, ...joiners].filter((m) => !dropped.includes(m));
-    const died = await this.fate(proposer, before, rest, what);
+    const died = await this.fate(proposer, before, rest, what, point);
     if (died) {
       dropped.push(proposer);
       this.gone.push(proposer);
@@ -175,12 +184,14 @@ export class ViewJob {
     before: number,
     rest: () => Member[],
     what: string,
+    { mayMiss = false }: Strike,
   ): Promise<boolean> {
     let overSinceMs: number | null = null;
     const settled = (): boolean => {
       if (this.shim.struck(this.rulesOf(proposer)).some((line) => / delay /.test(line)))
         signal([proposer.pid], 'SIGKILL');
       if (proposer.hasEnded) return true;
+      if (!mayMiss) return false;
       const view = viewRecords(this.ground).at(-1);
       const isOver = view !== undefined && view.view > before && this.works(rest(), view.view);
       overSinceMs = isOver ? (overSinceMs ?? performance.now()) : null;
@@ -203,7 +214,7 @@ export class ViewJob {
 
   /** The rest of the work, at full speed: everybody left ends well, and nothing is missing or double. */
   async complete(): Promise<string> {
-    const { ground, context } = this;
+    const { ground } = this;
     writeFileSync(`${ground.witness}.hurry`, '');
     for (const { who, ended } of this.living) {
       const { status, stderr } = await ended;
@@ -213,7 +224,7 @@ export class ViewJob {
     assert.equal(stormFault(executions, viewsOf(ground)), null);
     assert.equal(publishedResults(ground.output).length, ground.items);
     const places = [ground.directory, '--output', ground.output];
-    const verified = await startCli(context, ['verify', ...places]).ended;
+    const verified = await command(['verify', ...places]);
     assert.equal(verified.status, 0, verified.stdout);
     const aborts = join(ground.directory, 'aborts');
     assert.deepEqual(existsSync(aborts) ? readdirSync(aborts) : [], [], 'nobody ended the job');
