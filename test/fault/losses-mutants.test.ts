@@ -5,6 +5,7 @@ import { describe, it } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import type { FaultPoint } from '../../src/records/fault-points.ts';
 import { isTraceable } from '../support/losses/trace.ts';
+import { isLong } from '../support/long.ts';
 
 const main = fileURLToPath(new URL('../support/losses/main.js', import.meta.url));
 
@@ -13,7 +14,7 @@ interface Case {
   readonly job: string;
   readonly loss: string;
   /** More arguments for the sweep. */
-  readonly more?: readonly string[];
+  readonly more: readonly string[];
   /** Any of the ways in which it may be noticed. */
   readonly noticed: RegExp;
 }
@@ -21,12 +22,24 @@ interface Case {
 /** A sample of one is the crash after the end of the job. */
 const AT_THE_END = ['--sample', '1'];
 
-/** Only a few crashes may expose a bug. A sample tries each kind of call early, and so finds them sooner. */
-const EVERY_CRASH = ['--sample', 'Infinity'];
+/** The short form goes straight to the crash that exposes the bug. The long form has to find one. */
+const at = (crash: string): string[] => (isLong ? ['--sample', 'Infinity'] : ['--case', crash]);
 
 const CASES: readonly Case[] = [
-  { fault: 'no-data-sync', job: 'one', loss: 'power', noticed: /is damaged|run again/ },
-  { fault: 'no-name-sync', job: 'one', loss: 'power', noticed: /visible result and was run/ },
+  {
+    fault: 'no-data-sync',
+    job: 'one',
+    loss: 'power',
+    more: at('first-result:power'),
+    noticed: /is damaged|run again/,
+  },
+  {
+    fault: 'no-name-sync',
+    job: 'one',
+    loss: 'power',
+    more: at('first-result:power'),
+    noticed: /visible result and was run/,
+  },
   { fault: 'no-stage-sync', job: 'table', loss: 'power', more: AT_THE_END, noticed: /not whole/ },
   {
     fault: 'no-table-sync',
@@ -74,18 +87,20 @@ const CASES: readonly Case[] = [
     fault: 'publish-before-commit',
     job: 'one',
     loss: 'kill',
+    more: at('first-result:kill'),
     noticed: /visible result and was run/,
   },
   {
     fault: 'report-before-commit',
     job: 'client',
     loss: 'kill',
+    more: at('first-told:kill'),
     noticed: /told as done and was run again/,
   },
 ];
 
 describe('the crash sweep', { skip: !isTraceable() && 'strace traces nothing here' }, () => {
-  for (const { fault, job, loss, more = EVERY_CRASH, noticed } of CASES)
+  for (const { fault, job, loss, more, noticed } of CASES)
     it(`finds ${fault}`, () => {
       const args = ['--job', job, '--loss', loss, '--until-failure', ...more];
       const { status, stdout, stderr } = spawnSync(

@@ -20,7 +20,7 @@ import { writeTree, type Tree } from './disk.ts';
 import { endingOf, failedOf, filesOf, hasTables, itemsOf, layOut, type Job } from './jobs.ts';
 import { runProgram } from './record.ts';
 import { sha256 } from '../fs.ts';
-import { CLI } from '../processes.ts';
+import { command } from '../command.ts';
 
 /** What there was when it happened. */
 export interface Crash {
@@ -212,20 +212,20 @@ export const faultsIn = async (
   before: Pick<Crash, 'told' | 'ran'>,
   directory: string,
 ): Promise<string[]> => {
-  const look = (...words: readonly string[]) =>
-    runProgram({ words: [process.execPath, CLI, ...words], cwd: directory, timeoutMs: RESUME_MS });
+  const output = join(directory, 'out');
+  const dir = join(output, '.flockstep');
   const ran = linesIn(readFileSync(join(directory, 'ran'), 'utf8').slice(before.ran.length));
   const results = resultsBelow(directory);
-  const verify = () => look('verify', 'out/.flockstep', '--output', 'out');
+  const verify = () => command(['verify', dir, '--output', output]);
   const damage = await repair(directory, verify);
   const verified = await verify();
-  const status = await look('status', 'out/.flockstep', '--json');
+  const status = await command(['status', dir, '--json']);
   return [
     ...wrongPromises(job, before, { ran, results }),
     ...damage,
     ...wrongRecords(job, directory, 'done'),
     ...wrongRecords(job, directory, 'failed'),
-    ...(await wrongReadings(job, join(directory, 'out'))),
+    ...(await wrongReadings(job, output)),
     ...(verified.status === 0 ? [] : [`verify: ${lastOf(verified.stderr)}`]),
     ...wrongStatus(job, status.stdout, status.stderr),
   ];
@@ -242,11 +242,11 @@ export const judge = async (job: Job, crash: Crash, directory: string): Promise<
     const early = crash.told.isOver ? await faultsIn(job, crash, directory) : [];
     if (early.length > 0) return early.map((fault) => `over, and not resumed: ${fault}`);
     const words = job.runs.at(-1) ?? [];
-    const command = words.indexOf('--');
+    const dashes = words.indexOf('--');
     const resumed = await runProgram({
       words: [
         process.execPath,
-        ...words.toSpliced(command < 0 ? words.length : command, 0, ...job.resumed),
+        ...words.toSpliced(dashes < 0 ? words.length : dashes, 0, ...job.resumed),
       ],
       ...{ cwd: directory, timeoutMs: RESUME_MS },
     });

@@ -8,7 +8,8 @@
  * Without --sample each crash is tried. --fault switches a fault point on in the recorded program.
  * --fail-sync records each job once for each step (jobs.ts), with an fsync of that step failing.
  * --record tries a recording again, which a failure has left: it prints the command. LOSS: kill, power, or
- * the seed of what is lost. Exit status: 1 when something was lost.
+ * the seed of what is lost. CALLS: a number, first-result or first-told; the names need no --record.
+ * Exit status: 1 when something was lost.
  */
 import { parseArgs } from 'node:util';
 import type { FaultPoint } from '../../../src/records/fault-points.ts';
@@ -16,7 +17,16 @@ import { injecting } from '../fault-points.ts';
 import type { Loss } from './disk.ts';
 import { FAILING_SYNCS, jobs, type Job } from './jobs.ts';
 import { hasFailedSync, openRecording, recordJob, type Recording } from './record.ts';
-import { LOSSES, caseAt, casesOf, sampleOf, strike, type Case } from './sweep.ts';
+import {
+  LANDMARKS,
+  LOSSES,
+  caseAt,
+  casesOf,
+  firstCase,
+  sampleOf,
+  strike,
+  type Case,
+} from './sweep.ts';
 
 const { values } = parseArgs({
   options: {
@@ -47,6 +57,8 @@ const wanted = (recording: Recording): Case[] => {
     return values.sample === undefined ? cases : sampleOf(cases, Number(values.sample), seed);
   }
   const known: Loss = loss === 'kill' || loss === 'power' ? loss : Number(loss);
+  const landmark = LANDMARKS[calls];
+  if (landmark !== undefined) return [firstCase(recording, landmark, known)];
   return [caseAt(recording, Number(calls), known)];
 };
 

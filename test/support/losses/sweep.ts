@@ -111,6 +111,24 @@ export const caseAt = (recording: Recording, calls: number, loss: Loss): Case =>
   throw new Error(`call ${calls} is none of those on the way of the items`);
 };
 
+/** Crash points that every recording has, although the numbers of their calls differ. */
+export const LANDMARKS: Readonly<Record<string, (told: Told) => boolean>> = {
+  'first-result': ({ results }) => results.size > 0,
+  'first-told': ({ items }) => items.size > 0,
+};
+
+export const firstCase = (
+  recording: Recording,
+  fits: (told: Told) => boolean,
+  loss: Loss,
+): Case => {
+  for (const moment of momentsOf(recording)) {
+    const crash = moment.crash(loss);
+    if (fits(crash.told)) return { ...moment, loss, crash };
+  }
+  throw new Error('the recording has no such crash point');
+};
+
 /** Its call. Names that are drawn anew by each run are equal here. */
 const kindOf = ({ last }: Case): string => last.replaceAll(/[0-9a-f]{32,}|\d+/g, '#');
 
