@@ -28,12 +28,14 @@ import {
   type Ground,
   type Member,
 } from '../support/storm-processes.ts';
-import { cliArgv, publishedResults, start, startCli } from '../process/targets/support.ts';
+import { cliArgv, publishedResults, start } from '../process/targets/support.ts';
 import { waitUntil } from '../support/wait.ts';
+import { command } from '../support/command.ts';
 
-const TTL_S = 5;
-/** The work must outlast the probation of the second master, also on a busy machine. */
-const ITEMS = 200;
+const TTL_S = 10;
+/** Work for two minutes with one master. What is left after the partition takes no time. */
+const ITEMS = 40;
+const ITEM_S = '3';
 const PATIENCE_MS = 120_000;
 
 interface Parted {
@@ -46,7 +48,11 @@ interface Parted {
 }
 
 /** One master per mount; the one of the second mount is to be cut off. Both are at work. */
-const startParted = async (context: TestContext, pair: Pair): Promise<Parted> => {
+const startParted = async (
+  context: TestContext,
+  pair: Pair,
+  ttlSeconds = TTL_S,
+): Promise<Parted> => {
   const outside = makeGround(context, ITEMS);
   const ground = {
     ...outside,
@@ -56,11 +62,11 @@ const startParted = async (context: TestContext, pair: Pair): Promise<Parted> =>
   for (const path of [ground.directory, ground.output]) mkdirSync(path, { mode: 0o700 });
   const member = (who: string, { point }: LyingMount): Member => {
     const places = ['--dir', `${point}/dir`, '--output', `${point}/out`, '--input', ground.input];
-    const limits = ['--join', '--workers', '1', '--member-ttl', `${TTL_S}`, '--json'];
+    const limits = ['--join', '--workers', '1', '--member-ttl', `${ttlSeconds}`, '--json'];
     // Views are counted behind the mounts: a command of the test asks no mount that is cut off.
-    const command = ['sh', '-c', SCRIPT, 'sh', ground.witness, '{}', ground.directory];
-    const started = start(context, cliArgv(['master', ...limits, ...places, '--', ...command]), {
-      ...{ WHO: who, ITEM_S: '0.4' },
+    const script = ['sh', '-c', SCRIPT, 'sh', ground.witness, '{}', ground.directory];
+    const started = start(context, cliArgv(['master', ...limits, ...places, '--', ...script]), {
+      ...{ WHO: who, ITEM_S },
     });
     const one: Member = {
       ...{ ...started, who, hasEnded: false, isGoing: false, stopped: [] },
@@ -82,7 +88,7 @@ const startParted = async (context: TestContext, pair: Pair): Promise<Parted> =>
 };
 
 /** All is published once, nothing ran twice at a time under valid tokens, and the audit agrees. */
-const complete = async (context: TestContext, { ground, near, far }: Parted): Promise<void> => {
+const complete = async ({ ground, near, far }: Parted): Promise<void> => {
   writeFileSync(`${ground.witness}.hurry`, '');
   const { status, stderr } = await near.ended;
   assert.equal(status, 0, stderr);
@@ -97,7 +103,7 @@ const complete = async (context: TestContext, { ground, near, far }: Parted): Pr
     newest.set(item, Math.max(token, newest.get(item) ?? 0));
   for (const { item, record } of results) assert.equal(record.token, newest.get(item));
   const places = [ground.directory, '--output', ground.output];
-  const verified = await startCli(context, ['verify', ...places]).ended;
+  const verified = await command(['verify', ...places]);
   assert.equal(verified.status, 0, verified.stdout);
 };
 
@@ -108,14 +114,15 @@ describe('a mount that stops answering', { skip: lyingMissing, concurrency: 3 },
   const pairs = pairsForSuite();
 
   test('P-172: for less than the TTL: both masters go on', async (context) => {
-    const parted = await startParted(context, await pairs(context));
+    const parted = await startParted(context, await pairs(context), 120);
     parted.cut();
-    await sleep(0.3 * TTL_S * 1000);
+    // test/model/partition.test.ts has cuts that come close to the TTL.
+    await sleep(1_500);
     parted.heal();
     const { far, ground } = parted;
     const before = startsIn(ground, (who) => who === 'far');
     await waitUntil(() => startsIn(ground, (who) => who === 'far') > before, 'it to go on');
-    await complete(context, parted);
+    await complete(parted);
     assert.equal((await far.ended).status, 0);
     assert.equal(viewRecords(ground).length, 2, 'nobody was dropped');
   });
@@ -131,7 +138,7 @@ describe('a mount that stops answering', { skip: lyingMissing, concurrency: 3 },
     );
     heal();
     await waitUntil(() => membersNow(parted).includes(far.pid), 'it to join again', PATIENCE_MS);
-    await complete(context, parted);
+    await complete(parted);
     const ended = await far.ended;
     assert.equal(ended.status, 0, ended.stderr);
   });
@@ -144,6 +151,6 @@ describe('a mount that stops answering', { skip: lyingMissing, concurrency: 3 },
     assert.equal(signal, 'SIGKILL', stderr);
     assert.match(stderr, /stuck/);
     heal();
-    await complete(context, parted);
+    await complete(parted);
   });
 });

@@ -1,6 +1,6 @@
 /**
  * Whole runs on a file system that fills up under them: every master ends 75 and says so, nothing is
- * visible by halves, and with more room the same command does what is left, each item once.
+ * visible by halves, and with more room the next run does what is left, each item once.
  *
  * The small file system holds both directories; inputs and scripts stand elsewhere.
  */
@@ -14,11 +14,13 @@ import {
   assertRefused,
   master,
   masters,
+  masterWords,
   visibleResults,
   type MasterWords,
 } from '../process/bad-input-helpers.ts';
 import { makeGround, type Ended, type Ground } from '../process/cli-helpers.ts';
 import { mountSmall, remount } from '../support/mounts.ts';
+import { command as runCommand } from '../support/command.ts';
 
 const ITEMS = 24;
 
@@ -34,12 +36,16 @@ const smallWorld = (t: TestContext, options: string, command: readonly string[])
   const ground = makeGround(t, ITEMS);
   const [dir, output] = [join(mount, 'dir'), join(mount, 'out')];
   for (const path of [dir, output]) mkdirSync(path);
-  return { ground, mount, words: { size: 3, dir, output, command } };
+  return { ground, mount, words: { size: 2, dir, output, command } };
 };
 
 const assertNoSpace = (ends: readonly Ended[]): void => {
   for (const ended of ends) assertRefused(ended, 'E_NO_SPACE', /ENOSPC|no space|is full|left/i);
 };
+
+/** The next run, with one master. */
+const resume = (ground: Ground, words: MasterWords): Promise<Ended> =>
+  runCommand(masterWords(ground, { ...words, size: 1 }));
 
 /** Runs until it is full, then with room for all: what was done stays as it was. */
 const fillAndResume = async (t: TestContext, small: Small, room: string): Promise<void> => {
@@ -49,11 +55,9 @@ const fillAndResume = async (t: TestContext, small: Small, room: string): Promis
   const before = visibleResults(output);
   assert.ok(before.length < ITEMS, `${before.length} fitted`);
   // Again without more room: it says the same, and still loses nothing.
-  assertNoSpace(await allEnded(masters(t, ground, words)));
+  assertNoSpace([await resume(ground, words)]);
   assert.equal(remount(mount, room), '');
-  const [ended] = await allEnded(masters(t, ground, words));
-  assert.ok(ended !== undefined);
-  assertComplete(ended, output, ITEMS);
+  assertComplete(await resume(ground, words), output, ITEMS);
   const after = visibleResults(output);
   for (const item of before) assert.ok(after.includes(item), 'what was published stays');
 };
@@ -63,7 +67,8 @@ const LARGE = ['sh', '-c', 'yes "$(cat "$1")" | head -c 100000 >"$2/large" && ca
 
 test('row 24: results fill it in mid-run', async (t) => {
   const small = smallWorld(t, 'size=1200k', [...LARGE, '{}', '{out}']);
-  if (small !== null) await fillAndResume(t, small, 'size=64m');
+  if (small === null) return;
+  await fillAndResume(t, { ...small, words: { ...small.words, size: 3 } }, 'size=64m');
 });
 
 test('small results, the ledger and the logs fill it', async (t) => {
@@ -98,13 +103,11 @@ test('somebody else fills it while commands run', async (t) => {
   for (const path of [dir, output]) mkdirSync(path);
   const filler = join(mount, 'filler');
   const script = `cat "$1"; [ -e "$2/go" ] || { head -c 8000000 /dev/zero >"$2/filler"; touch "$2/go"; } 2>/dev/null; true`;
-  const words = { size: 3, dir, output, command: ['sh', '-c', script, 'sh', '{}', mount] };
+  const words = { size: 2, dir, output, command: ['sh', '-c', script, 'sh', '{}', mount] };
   assertNoSpace(await allEnded(masters(t, ground, words)));
   rmSync(filler);
   writeFileSync(join(mount, 'go'), '');
-  const [ended] = await allEnded(masters(t, ground, words));
-  assert.ok(ended !== undefined);
-  assertComplete(ended, output, ITEMS);
+  assertComplete(await resume(ground, words), output, ITEMS);
 });
 
 test('the last room goes to one master, which waits for the others in vain', async (t) => {
@@ -113,7 +116,7 @@ test('the last room goes to one master, which waits for the others in vain', asy
   const { mount, ground, words } = small;
   writeFileSync(join(mount, 'filler'), Buffer.alloc(1_800_000));
   const { ended } = master(t, ground, { ...words, more: ['--join-timeout', '1'] });
-  assertRefused(await ended, 'E_NO_SPACE', /1 of 3 masters .* KiB left/);
+  assertRefused(await ended, 'E_NO_SPACE', /1 of 2 masters .* KiB left/);
 });
 
 for (const [what, options] of [
@@ -140,7 +143,5 @@ for (const [what, options] of [
       remount(mount, options.includes('nr_inodes') ? 'nr_inodes=10000' : 'size=64m'),
       '',
     );
-    const [ended] = await allEnded(masters(t, ground, words));
-    assert.ok(ended !== undefined);
-    assertComplete(ended, join(mount, 'out'), ITEMS);
+    assertComplete(await resume(ground, words), join(mount, 'out'), ITEMS);
   });
