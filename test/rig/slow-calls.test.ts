@@ -10,7 +10,10 @@ import { shimForSuite, shimMissing } from '../fault/shim.ts';
 const BOUND_MS = 400;
 const watcher = join(import.meta.dirname, 'slow-calls.js');
 
-/** What is noted of a program, whose first argument is a directory of its own. */
+/**
+ * What is noted of a program, whose first argument is a directory of its own. Its clock stands still
+ * unless it changes `nowMs`.
+ */
 const notesOf = (
   context: TestContext,
   script: string,
@@ -20,15 +23,16 @@ const notesOf = (
   context.after(() => rmSync(directory, { recursive: true, force: true }));
   const head = `
     import fs, { openSync, readdirSync, writeFileSync, lstatSync, readSync } from 'node:fs';
-    import { spawn, spawnSync } from 'node:child_process';
     import { setTimeout as sleep } from 'node:timers/promises';
+    let nowMs = 0;
+    performance.now = () => nowMs;
     const place = process.argv[1];
     process.chdir(place);
-    spawnSync('mkfifo', ['pipe']);
+    writeFileSync('file', 'x');
     const lookFor = async (name, times, lookMs) => {
       for (let look = 0; look < times; look += 1) {
         try { openSync(name, 'r'); } catch {}
-        await sleep(lookMs);
+        nowMs += lookMs;
       }
     };
   `;
@@ -53,29 +57,33 @@ test('a name that is looked up in vain for longer than the bound, and then found
 });
 
 test('a call that does not return in time is noted, on the event loop and on a thread', (context) => {
-  const open = `spawn('sh', ['-c', 'sleep 1; exec 3>pipe; sleep 1; echo >&3']);`;
+  // Node reads the option during the call.
   const notes = notesOf(
     context,
-    `${open} const descriptor = openSync('pipe', 'r');
-     await new Promise((settle) => fs.read(descriptor, Buffer.alloc(1), 0, 1, null, settle));`,
+    `const descriptor = openSync('file', 'r');
+     lstatSync('file', { get bigint() { nowMs += 1000; return false; } });
+     await new Promise((settle) => {
+       fs.read(descriptor, Buffer.alloc(1), 0, 1, null, settle);
+       nowMs += 1000;
+     });`,
   );
   assert.equal(notes.length, 2, notes.join('; '));
-  assert.match(notes[0] ?? '', /openSync pipe took \d+ ms/);
-  assert.match(notes[1] ?? '', /read \S+pipe took \d+ ms/);
+  assert.match(notes[0] ?? '', /lstatSync file took \d+ ms/);
+  assert.match(notes[1] ?? '', /read \S+file took \d+ ms/);
 });
 
 test('a call of fs.promises or of one of its handles that does not return in time is noted', (context) => {
   const notes = notesOf(
     context,
     `import { open } from 'node:fs/promises';
-     spawn('sh', ['-c', 'sleep 1; exec 3>pipe; sleep 1; echo >&3']);
-     const handle = await open('pipe', 'r');
-     await handle.read(Buffer.alloc(1), 0, 1, null);
+     const slowly = (call) => { nowMs += 1000; return call; };
+     const handle = await slowly(open('file', 'r'));
+     await slowly(handle.read(Buffer.alloc(1), 0, 1, null));
      await handle.close();`,
   );
   assert.equal(notes.length, 2, notes.join('; '));
-  assert.match(notes[0] ?? '', /promises\.open pipe took \d+ ms/);
-  assert.match(notes[1] ?? '', /handle\.read \S+pipe took \d+ ms/);
+  assert.match(notes[0] ?? '', /promises\.open file took \d+ ms/);
+  assert.match(notes[1] ?? '', /handle\.read \S+file took \d+ ms/);
 });
 
 const module = (path: string): string =>
@@ -98,9 +106,10 @@ describe('helpers of a master are watched too', { skip: shimMissing }, () => {
        await lock.close();`,
       shim.environment,
     );
-    assert.equal(notes.length, 2, notes.join('; '));
-    assert.match(notes[0] ?? '', /openSync \S+locks\/one took \d+ ms/);
-    assert.match(notes[1] ?? '', /flock \S+locks\/one took \d+ ms/);
+    // The helper has a real clock, so on a busy machine other calls are noted too.
+    const text = notes.join('\n');
+    assert.match(text, /openSync \S+locks\/one took \d+ ms[^]*flock \S+locks\/one took \d+ ms/);
+    assert.doesNotMatch(text, /pipe:|socket:/);
   });
 });
 
