@@ -10,6 +10,8 @@ interface Case {
   readonly faults: readonly FaultPoint[];
   /** A program of test/support, and its arguments. */
   readonly command: readonly string[];
+  /** A seed that exposes the bug. */
+  readonly seed: number;
   /** Any of the ways in which the bug may be noticed. */
   readonly noticed: RegExp;
 }
@@ -18,53 +20,62 @@ const CASES: readonly Case[] = [
   {
     // Without the second fault, the result of the next attempt would replace the wrong one.
     faults: ['publish-before-commit', 'older-result-kept'],
-    command: ['storm-main.js', '--weather', 'honest'],
+    command: ['storm-main.js', '--small', '--weather', 'honest'],
+    seed: 1,
     noticed: /not the result that the ledger decided on|without a valid proof/,
   },
   {
     faults: ['publish-without-proof'],
-    command: ['storm-main.js', '--weather', 'honest'],
+    command: ['storm-main.js', '--small', '--weather', 'honest'],
+    seed: 1,
     noticed: /without a valid proof/,
   },
   {
     faults: ['token-reused'],
-    command: ['storm-main.js', '--weather', 'honest'],
+    command: ['storm-main.js', '--small', '--weather', 'honest'],
+    seed: 1,
     noticed: /began under token 1 after token 1/,
   },
   {
     faults: ['no-replay'],
-    command: ['storm-main.js', '--weather', 'honest'],
+    command: ['storm-main.js', '--small', '--weather', 'honest'],
+    seed: 1,
     noticed: /have ended/,
   },
   {
     faults: ['create-once-replaces'],
-    command: ['storm-main.js', '--weather', 'shards'],
+    command: ['storm-main.js', '--small', '--weather', 'shards'],
+    seed: 1,
     noticed: /another transaction was read|does not follow its predecessor|began under token/,
   },
   {
     faults: ['no-probation'],
-    command: ['storm-main.js', '--weather', 'honest'],
+    command: ['storm-main.js', '--small', '--weather', 'honest'],
+    seed: 4,
     noticed: /exit 70: .*proving the lock again failed/,
   },
   {
     faults: ['no-second-scan'],
     command: ['listings-main.js'],
+    seed: 4,
     noticed: /was seen and stayed, and has no result/,
   },
 ];
 
-/** Not every seed exposes a bug. */
+/** A change of the product can alter what a seed does. The following seeds are then tried. */
 const SEEDS = ['--count', '12', '--until-failure'];
 
-for (const { faults, command, noticed } of CASES)
-  test(`${command.join(' ')} finds ${faults.join(' with ')}`, () => {
+for (const { faults, command, seed, noticed } of CASES)
+  test(`${command.join(' ')} finds ${faults.join(' with ')}`, (context) => {
     const [name, ...args] = command;
     const program = fileURLToPath(new URL(`../support/${name}`, import.meta.url));
     const { status, stdout, stderr } = spawnSync(
       process.execPath,
-      [injecting(faults), program, ...args, ...SEEDS],
+      [injecting(faults), program, ...args, '--first', `${seed}`, ...SEEDS],
       { encoding: 'utf8' },
     );
     assert.equal(status, 1, stderr);
     assert.match(stdout, noticed);
+    const found = Number(/seed (\d+):/.exec(stdout)?.[1]);
+    if (found !== seed) context.diagnostic(`store seed ${found} instead of ${seed}`);
   });
