@@ -13,7 +13,7 @@ for (const run of ['test', 'another'])
       world.files.put('input/1', Buffer.from('1'));
       const plan = {
         command: treeCommand(DEPTH),
-        options: { memberTtlMs: 60_000, joinTimeoutMs: 10_000 },
+        options: { memberTtlMs: 12_000, joinTimeoutMs: 2_000 },
       };
       const first = startMasters(world, 2, plan);
       const haveMet = (): boolean =>

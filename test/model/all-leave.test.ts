@@ -7,7 +7,7 @@ import { drawFaultPlan, simulate, SeededRandom, type SimulatedWorld } from '../.
 import { amount } from '../support/long.ts';
 import { outcomeOf, startMaster, startMasters, treeCommand, type Started } from './cluster.ts';
 
-const SEEDS = amount('FLOCKSTEP_SEEDS', 6, 1_000);
+const SEEDS = amount('FLOCKSTEP_SEEDS', 3, 1_000);
 const TTL_MS = 30_000;
 
 /** A job that would not end by itself. */

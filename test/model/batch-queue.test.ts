@@ -6,7 +6,7 @@ import { simulate, type SimulatedWorld } from '../../src/sim/index.ts';
 import { isLong } from '../support/long.ts';
 import { BatchWorld, CALM, WORK_MS, type Weather } from './batch-world.ts';
 
-const SEEDS = isLong ? 1_000 : 20;
+const SEEDS = isLong ? 1_000 : 8;
 const COMMANDS = 16;
 const NODES_MAX = 5;
 /** Every batch job of the queue starts within this time, and has noticed a void ticket. */

@@ -1,8 +1,8 @@
 /**
- * 64 masters that call each other through sessions of 16 slots, with lost mail, cancelled calls and
+ * Masters that call each other through sessions of 16 slots, with lost mail, cancelled calls and
  * crashes: what lies in mailboxes, what is kept, and journals, judged at the bound after every change.
  *
- * By default each master calls a few others; FLOCKSTEP_TEST_LONG=1 lets everybody call everybody.
+ * By default each master calls a few others; FLOCKSTEP_TEST_LONG=1 lets each of 64 call all others.
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
@@ -25,7 +25,7 @@ import {
 import { Office } from './calls/office.ts';
 import { isLong } from '../support/long.ts';
 
-const MASTERS = 64;
+const MASTERS = isLong ? 64 : 12;
 const SLOTS = 16;
 const KEPT_BYTES = 512;
 const REQUEST_BYTES = 2_048;

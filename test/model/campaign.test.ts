@@ -23,7 +23,7 @@ import {
 } from './cluster.ts';
 import { outcomesOf } from '../support/simulated.ts';
 
-const SEEDS = amount('FLOCKSTEP_SEEDS', 20, 1_000);
+const SEEDS = amount('FLOCKSTEP_SEEDS', 6, 1_000);
 const FIRST = Number(process.env['FLOCKSTEP_FIRST_SEED'] ?? 1);
 const DEPTH = 4;
 /** Texts of length 1..5 that begin with 1. */

@@ -36,27 +36,28 @@ const blindTo = (ports: MasterPorts, hidden: string): MasterPorts => ({
   },
 });
 
-for (const [who, watched] of [
-  ['a founder', LAST],
-  ['a master that joins', SIZE],
-] as const)
-  test(`P-155: ${who} that lists what root has listed does not read the logs of all`, () =>
-    inWorld(async (world) => {
-      const kinds: Kinds = new Map();
-      const crowd = new Crowd(world, {
-        items: 200,
-        itemMs: 600_000,
-        around: watching(watched, kinds),
-      });
-      await crowd.told(crowd.found(SIZE), 'imported');
-      if (watched === SIZE) await crowd.told(crowd.join(1), 'imported');
-      const added = watched === SIZE ? 0 : 200;
-      assert.deepEqual(eventsOf(crowd.masters[watched], 'imported'), [
+test('P-155: a founder or a joiner that lists what root has listed does not read the logs of all', () =>
+  inWorld(async (world) => {
+    const ofFounder: Kinds = new Map();
+    const ofJoiner: Kinds = new Map();
+    const crowd = new Crowd(world, {
+      items: 200,
+      itemMs: 600_000,
+      around: (ports, client) =>
+        (client < SIZE ? watching(LAST, ofFounder) : watching(SIZE, ofJoiner))(ports, client),
+    });
+    const assertImported = (client: number, kinds: Kinds, added: number): void => {
+      assert.deepEqual(eventsOf(crowd.masters[client], 'imported'), [
         { kind: 'imported', found: 200, added },
       ]);
       const read = kinds.get('ledger readFresh') ?? 0;
-      assert.ok(read < SHARDS_MAX, `${read} transactions were read`);
-    }));
+      assert.ok(read < SHARDS_MAX, `client ${client} read ${read} transactions`);
+    };
+    await crowd.told(crowd.found(SIZE), 'imported');
+    assertImported(LAST, ofFounder, 200);
+    await crowd.told(crowd.join(1), 'imported');
+    assertImported(SIZE, ofJoiner, 0);
+  }));
 
 test('P-155: an input that only the last of a crowd sees becomes an item', () =>
   inWorld(async (world) => {

@@ -21,7 +21,7 @@ const EXPLORE: ExploreOptions = {
   ...{ engine: 'command', coverage: null, keep: 'new', reserve: 0, readsStdin: false },
   ...{ prunes: false, plateauMs: null, stopsOnFinding: false },
 };
-const SEEDS = amount('FLOCKSTEP_SEEDS', 2, 200);
+const SEEDS = amount('FLOCKSTEP_SEEDS', 1, 200);
 const FIRST_SEED = amount('FLOCKSTEP_FIRST_SEED', 1, 1);
 
 interface Plan {

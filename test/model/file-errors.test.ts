@@ -8,6 +8,7 @@ import { test } from 'node:test';
 import { simulate, type ErrorRule, type FileOperation } from '../../src/sim/index.ts';
 import { startMasters } from './cluster.ts';
 import { putInputs, outcomesOf } from '../support/simulated.ts';
+import { isLong } from '../support/long.ts';
 
 const ITEMS = 60;
 const MASTERS = 3;
@@ -123,9 +124,18 @@ const assertPublished = (texts: readonly string[], about: string): void => {
   assert.deepEqual(texts.toSorted(), expected.toSorted(), about);
 };
 
+/** The short form rotates these over the kinds. Each pair has both clients and both effects. */
+const PAIRS_OF_TURNS = [
+  [0, 3],
+  [1, 2],
+  [4, 7],
+  [5, 6],
+];
+
 for (const [index, kind] of KINDS.entries())
   test(`C4: ${kind.name} fail for a moment, whatever the errno: nobody ends`, async () => {
     for (const [turn, errno] of ERRNOS.entries()) {
+      if (!isLong && !PAIRS_OF_TURNS[index % PAIRS_OF_TURNS.length]?.includes(turn)) continue;
       const client = kind.isOfRoot === true ? 0 : (index + turn) % 2;
       // An operation that took effect, and reports that it did not.
       const effect = turn % 4 < 2 ? 'before' : 'after';

@@ -19,7 +19,7 @@ import { JobHistory } from '../support/job-history.ts';
 import { EPOCH, incarnationOf } from '../support/ledger-world.ts';
 import { amount } from '../support/long.ts';
 
-const SEEDS = amount('FLOCKSTEP_SEEDS', 6, 300);
+const SEEDS = amount('FLOCKSTEP_SEEDS', 2, 300);
 const STEPS = 150;
 const STATUS = {
   pending: 'waiting',

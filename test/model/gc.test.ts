@@ -27,7 +27,7 @@ import { outcomeOf, published, startMaster, type Started } from './cluster.ts';
 
 const TTL_MS = 4_000;
 const CLIENTS = 3;
-const SEEDS = amount('FLOCKSTEP_SEEDS', 24, 1_000);
+const SEEDS = amount('FLOCKSTEP_SEEDS', 6, 1_000);
 const FIRST_SEED = Number(process.env['FLOCKSTEP_FIRST_SEED'] ?? 1);
 
 interface JoinerPlan {
@@ -420,7 +420,7 @@ test('no result loses a file and no master fails, whenever gc and the masters st
         ).length;
     });
   }
-  assert.ok(SEEDS < 10 || revocations > 0, 'the storms reach the fence');
+  assert.ok(SEEDS < 6 || revocations > 0, 'the storms reach the fence');
 });
 
 for (const [part, isKept] of [

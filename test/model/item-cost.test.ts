@@ -11,6 +11,7 @@ import { simulate } from '../../src/sim/index.ts';
 import { outcomeOf, startMaster } from './cluster.ts';
 import { byKind, type Kinds } from './counting.ts';
 import { putInputs } from '../support/simulated.ts';
+import { isLong } from '../support/long.ts';
 
 const ITEMS_A_MASTER = 60;
 const COMMAND_MS = 200;
@@ -71,7 +72,7 @@ const tell = ({ kinds, total }: Cost): string =>
 
 for (const feedback of [false, true])
   test(`an item${feedback ? ' that leaves others' : ''} costs few calls on files among 2 to 16 masters`, async (context) => {
-    for (const size of [2, 8, 16]) {
+    for (const size of isLong ? [2, 8, 16] : [2, 16]) {
       const cost = await costOf(size, feedback);
       context.diagnostic(`${size} masters: ${tell(cost)}`);
       assert.ok(cost.total <= CALLS_MAX[feedback ? 1 : 0], tell(cost));

@@ -6,6 +6,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { NO_FAULTS, simulate, type SimulatedWorld } from '../../src/sim/index.ts';
 import { outcomeOf, startMasters, treeCommand } from './cluster.ts';
+import { isLong } from '../support/long.ts';
 
 const LATE = { probability: 1, minMs: 4_000, maxMs: 5_000 };
 const OPTIONS = { memberTtlMs: 40_000, clusterTimeoutMs: 600_000, joinTimeoutMs: 600_000 };
@@ -22,7 +23,7 @@ const makeLate = (world: SimulatedWorld, rewrites: typeof LATE): void => {
 };
 
 const rows = Object.entries(KINDS).flatMap(([what, rewrites]) =>
-  [1, 2, 3].map((seed) => ({ what, rewrites, seed })),
+  (isLong ? [1, 2, 3] : [1]).map((seed) => ({ what, rewrites, seed })),
 );
 
 for (const { what, rewrites, seed } of rows)

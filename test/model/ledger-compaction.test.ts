@@ -27,7 +27,10 @@ import {
   type Faults,
   type Life,
 } from '../support/ledger-world.ts';
+import { amount } from '../support/long.ts';
 
+const SEED = amount('FLOCKSTEP_FIRST_SEED', 1, 1);
+const RUNS = amount('FLOCKSTEP_SEEDS', 11, 200);
 const SHARDS = 2;
 const ITEMS = 60;
 
@@ -278,7 +281,7 @@ for (const [name, faults] of worlds)
           retired += run.world.retired;
         },
       ),
-      { numRuns: 40 },
+      { seed: SEED, numRuns: RUNS },
     );
     assert.ok(refused > 0, 'some sleepers were refused');
     assert.ok(snapshots > 100 && retired > 50, `${snapshots} snapshots, ${retired} retired`);

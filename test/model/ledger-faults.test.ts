@@ -17,7 +17,9 @@ import {
   type Faults,
   type Life,
 } from '../support/ledger-world.ts';
+import { amount } from '../support/long.ts';
 
+const SEEDS = amount('FLOCKSTEP_SEEDS', 12, 200);
 const ITEMS = 40;
 const SHARDS = 3;
 
@@ -207,9 +209,9 @@ const worlds: [string, Partial<Faults>][] = [
 ];
 
 for (const [name, faults] of worlds)
-  test(`four views, some leavers die and some go on, 60 seeds: ${name}`, async () => {
+  test(`four views, some leavers die and some go on, ${SEEDS} seeds: ${name}`, async () => {
     let refused = 0;
-    for (let seed = 1; seed <= 60; seed++)
+    for (let seed = 1; seed <= SEEDS; seed++)
       try {
         refused += (await storm(seed, faults)).zombieRefused;
       } catch (error) {

@@ -235,6 +235,6 @@ test('the ledger and the reference agree on every outcome and every state', () =
       const runner = new Runner();
       for (const action of sequence) runner.run(action);
     }),
-    { numRuns: 1500 },
+    { seed: 1, numRuns: 1500 },
   );
 });

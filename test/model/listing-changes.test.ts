@@ -5,6 +5,7 @@ import { contentDigest } from '../../src/records/content.ts';
 import type { MasterOutcome } from '../../src/members/events.ts';
 import { simulate } from '../../src/sim/index.ts';
 import { Listings } from '../support/listings.ts';
+import { isLong } from '../support/long.ts';
 
 const NAMES = ['a', 'b', 'c', 'd', 'e', 'f'];
 const LATE_MS = 300;
@@ -37,7 +38,7 @@ const assertAll = ({ outcomes, results }: End, names: readonly string[]): void =
   for (const { exitCode } of outcomes) assert.equal(exitCode, 0);
 };
 
-for (const size of [2, 3, 8]) {
+for (const size of isLong ? [2, 3, 8] : [2, 3]) {
   test(`I1: ${size} masters run an input that is added while they look`, async () => {
     const end = await runWith(size, (listings) => listings.put('new', 'text'));
     assertAll(end, [...NAMES, 'new']);

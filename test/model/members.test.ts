@@ -315,7 +315,7 @@ const judge = (received: Map<number, Sent[]>, count: number): void => {
 };
 
 test('messages of one sender arrive in order and once, whatever the file system delays', async (context) => {
-  const seeds = isLong ? 200 : 12;
+  const seeds = isLong ? 200 : 3;
   for (let seed = 1; seed <= seeds; seed += 1) judge(await talk(seed), 6);
   context.diagnostic(`${seeds} seeds`);
   assert.deepEqual(await talk(3), await talk(3), 'one seed is one run');

@@ -114,7 +114,7 @@ test('P-98: an outage of two seconds ends no master, at whichever call it begins
 test('P-98: an outage without end takes only its own master, at whichever call it begins', async () => {
   const struck = new Set<string>();
   for (;;) {
-    const { statuses, outages, about } = await run(Infinity, eachSiteOnce(struck, isLong ? 1 : 8));
+    const { statuses, outages, about } = await run(Infinity, eachSiteOnce(struck, isLong ? 1 : 24));
     const [outage] = outages;
     if (outage === undefined) break;
     const expected = statuses.map((_, client) => (client === outage.client ? 69 : 0));

@@ -8,7 +8,9 @@ import type { MasterOutcome } from '../../src/members/events.ts';
 import { SeededRandom, simulate, type MasterExit } from '../../src/sim/index.ts';
 import { stormFault } from '../support/storm-judge.ts';
 import { Storm } from '../support/storm-world.ts';
+import { isLong } from '../support/long.ts';
 
+const SEEDS = isLong ? [1, 2] : [1];
 const TTL_MS = 6_000;
 const DEPTH = 6;
 const ITEMS = 2 ** DEPTH - 1;
@@ -61,9 +63,9 @@ const parted = (seed: number, lengthMs: number): Promise<Ending> =>
     return { ends, views: storm.newestView(), areAllIn, kept, isComplete };
   });
 
-for (const share of [0.3, 0.6])
+for (const share of isLong ? [0.3, 0.6] : [0.6])
   test(`sides that do not see each other for ${share} of the TTL go on together`, async (context) => {
-    for (const seed of [1, 2]) {
+    for (const seed of SEEDS) {
       const { ends, isComplete, views, areAllIn } = await parted(seed, share * TTL_MS);
       context.diagnostic(`seed ${seed}: ${ends.join(', ')}; ${views} views`);
       assert.deepEqual(ends, ['0', '0', '0', '0'], 'what shows late is waited for');
@@ -74,7 +76,7 @@ for (const share of [0.3, 0.6])
 
 for (const times of [2, 5])
   test(`sides that do not see each other for ${times} times the TTL: one side is dropped, and all finish together or stop`, async (context) => {
-    for (const seed of [1, 2]) {
+    for (const seed of SEEDS) {
       const { ends, isComplete, views, kept } = await parted(seed, times * TTL_MS);
       context.diagnostic(
         `seed ${seed}: ${ends.join(', ')}; ${views} views, complete ${isComplete}`,

@@ -7,12 +7,13 @@ import { test } from 'node:test';
 import type { MasterOptions } from '../../src/master/options.ts';
 import { simulate, type SimulatedWorld } from '../../src/sim/index.ts';
 import { startMaster, type Started } from './cluster.ts';
+import { isLong } from '../support/long.ts';
 
 const MASTERS = 3;
 const TTL_MS = 30_000;
 /** For so long the one command has run, and nothing else was there to do. */
 const QUIET_MS = 100_000;
-const ROUNDS = 4;
+const ROUNDS = isLong ? 4 : 2;
 
 interface Scene {
   readonly world: SimulatedWorld;
@@ -55,7 +56,7 @@ const times = async (
 };
 
 const hasView = (world: SimulatedWorld) => (): boolean =>
-  world.files.paths().includes('shared/views/2.json');
+  world.files.pristine('shared/views/2.json') !== null;
 
 const CASES: readonly {
   readonly what: string;

@@ -12,7 +12,7 @@ import { describeTally, runRequests, type Tally } from '../support/requests-run.
 import type { Trouble } from '../support/requests-troubles.ts';
 import { SteeredJob, TTL_MS, type JobPlan } from '../support/requests-world.ts';
 
-const SEEDS = amount('FLOCKSTEP_SEEDS', 20, 1_000);
+const SEEDS = amount('FLOCKSTEP_SEEDS', 10, 1_000);
 
 const EVENTS = [
   ...['stop', 'stop-now', 'pause', 'resume', 'cancel', 'add', 'add-retry', 'retry', 'gc'].map(

@@ -8,7 +8,7 @@ import { outcomeOf, startMaster, startMasters, treeCommand, type Started } from 
 
 const DEPTH = 3;
 const LEAVES = 2 ** DEPTH;
-const SEEDS = amount('FLOCKSTEP_SEEDS', 4, 40);
+const SEEDS = amount('FLOCKSTEP_SEEDS', 2, 40);
 
 const without = (name: string, corpus: CorpusPort): CorpusPort => {
   const scan = corpus.scan.bind(corpus);

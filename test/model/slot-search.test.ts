@@ -89,8 +89,9 @@ const register = (row: Expectation, run: () => Findings): void => {
   });
 };
 
-for (const row of RESTART_ROWS) register(row, () => search(restartModel(row.variant)));
-for (const row of RESIZE_ROWS) register(row, () => search(resizeModel(row.variant)));
+for (const row of RESTART_ROWS)
+  register(row, () => search(restartModel(row.variant), row.expected));
+for (const row of RESIZE_ROWS) register(row, () => search(resizeModel(row.variant), row.expected));
 
 void test('the search is not vacuous: every invariant can be falsified, every move is made', (context) => {
   if (rowsRun < RESTART_ROWS.length + RESIZE_ROWS.length)

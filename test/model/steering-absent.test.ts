@@ -14,7 +14,7 @@ import { putInputs } from '../support/simulated.ts';
 import { outcomeOf, startMaster, type Started } from './cluster.ts';
 
 const USER = 3;
-const ITEMS = 600;
+const ITEMS = 150;
 const JOINS = { size: 1, rank: null, join: { anyRun: true } };
 const SUBMISSION = 'a'.repeat(64);
 

@@ -8,9 +8,10 @@ import { HEARTBEAT_MS } from '../../src/records/limits.ts';
 import { paceFor } from '../../src/members/rules/pace.ts';
 import { SeededRandom, simulate } from '../../src/sim/index.ts';
 import { Storm } from '../support/storm-world.ts';
+import { isLong } from '../support/long.ts';
 
 const MASTERS = 3;
-const ROUNDS = 3;
+const ROUNDS = isLong ? 3 : 1;
 /** Looks at registers, linking a view, and this test's own looks. */
 const SLACK_MS = 250;
 /** The rounds of one proof, in a world whose calls take a millisecond. */

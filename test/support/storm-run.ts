@@ -290,15 +290,17 @@ export const strike = async (
     const sky = { storm, random, clients };
     for (let rank = 0; rank < masters; rank += 1)
       storm.start({ size: masters, rank }, { client: rank % clients });
+    const count = (what: string) => tally.happened.set(what, (tally.happened.get(what) ?? 0) + 1);
     const lieAtMs = lie === null ? Infinity : 4_000;
     for (const { atMs, what } of happenings) {
       if (lie !== null && world.now < lieAtMs && atMs >= lieAtMs) {
         await world.sleep(Math.max(0, lieAtMs - world.now));
         beginLying(world, lie);
+        count('lie');
       }
       await world.sleep(Math.max(0, atMs - world.now));
       tally.fresh += storm.freshNames();
-      if (await happen(sky, what)) tally.happened.set(what, (tally.happened.get(what) ?? 0) + 1);
+      if (await happen(sky, what)) count(what);
     }
     const outcomes = await outcomesOf(world, storm.masters);
     for (const { outcome, isBad } of outcomes)

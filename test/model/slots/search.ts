@@ -3,7 +3,7 @@
  *
  * Guarantee: every state that is reachable within the model's budgets is visited once; of each kind of
  * violation the shortest trace is kept; a state from which no good state can be reached without a
- * further fault is reported as `stuck`. Violations do not end the search, so one run finds all kinds.
+ * further fault is reported as `stuck`. Only sought violations end the search early.
  * Not searched: fairness. `stuck` means that no way out exists, not that a way out may be missed.
  */
 export interface Move<S> {
@@ -87,7 +87,8 @@ class Graph {
   }
 }
 
-export const search = <S>(model: Model<S>): Findings => {
+/** Ends early once it has found all of the `sought` violations, if any are given. */
+export const search = <S>(model: Model<S>, sought: readonly string[] = []): Findings => {
   const graph = new Graph();
   const actions = new Set<string>();
   const violations = new Map<string, readonly string[]>();
@@ -113,6 +114,8 @@ export const search = <S>(model: Model<S>): Findings => {
       }
       id++;
     }
+    if (sought.length > 0 && sought.every((kind) => violations.has(kind)))
+      return { states: graph.parents.length, moves, actions, violations };
     level = deeper;
   }
   const stuck = graph.firstStuck();
