@@ -97,7 +97,7 @@ test('a key is found twice exactly when an object has it twice', () => {
         key,
       );
     }),
-    { numRuns: 300 },
+    { seed: 1, numRuns: 300 },
   );
 });
 

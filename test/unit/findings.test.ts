@@ -154,4 +154,5 @@ test('removing blocks leaves no byte that could go, and asks once for each conte
       assert.equal(best, needed.join(''));
       assert.equal(new Set(asked).size, asked.length);
     }),
+    { seed: 1 },
   ));

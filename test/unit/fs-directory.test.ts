@@ -227,8 +227,13 @@ describe('createOnce', () => {
     const directory = await openFresh(test);
     const path = directory.hostPath('views/1');
     writeFileSync(path, '');
-    setTimeout(() => writeFileSync(path, 'their'), 20);
-    setTimeout(() => writeFileSync(path, 'theirs\n'), 40);
+    // The reader's patience must not run out, however late the writes come.
+    const nowMs = performance.now();
+    test.mock.method(performance, 'now', () => nowMs);
+    setTimeout(() => {
+      writeFileSync(path, 'their');
+      setTimeout(() => writeFileSync(path, 'theirs\n'), 20);
+    }, 20);
     const outcome = await directory.createOnce('views/1', bytesOf('ours\n'));
     assert.equal(outcome.outcome === 'exists' && Buffer.from(outcome.bytes).toString(), 'theirs\n');
   });

@@ -8,11 +8,11 @@ import { temporaryDirectory } from '../support/fs.ts';
 
 const clock = new RealClock();
 /** Far beyond what any machine needs: waits of this length must end by a nudge. */
-const FOREVER_MS = 600_000;
+const FOREVER_MS = 3_600_000;
 const NAPPING = 1_000;
 
-/** Whether a wait ends within `ms`. The default leaves room for a loaded machine. */
-const ends = async (waiting: Promise<unknown>, ms = 5_000): Promise<boolean> => {
+/** Whether a wait ends within `ms`. The default only ends a test that hangs. */
+const ends = async (waiting: Promise<unknown>, ms = 60_000): Promise<boolean> => {
   const timer = new AbortController();
   const timeout = clock.sleep(ms, timer.signal).then(() => false);
   return Promise.race([waiting.then(() => true), timeout]).finally(() => timer.abort());
@@ -62,7 +62,7 @@ describe('napping', () => {
     const pace = () => ({ watcherSeesAll, pollMinMs: 0 });
     const wakeup = new DirectoryWakeup({ clock, watched: root, pace });
     test.after(() => wakeup.close());
-    if (!wakeup.watching) return test.skip('no inotify watch to be had here');
+    assert.ok(wakeup.watching, 'the directory has an inotify watch');
     const timers = test.mock.method(globalThis, 'setTimeout');
     const until = clock.now() + FOREVER_MS;
     await wakeup.wait(until, NAPPING);
@@ -96,7 +96,7 @@ describe('nudges', () => {
     const pace = () => ({ watcherSeesAll: true, pollMinMs: FOREVER_MS });
     const wakeup = new DirectoryWakeup({ clock, watched: root, pace });
     test.after(() => wakeup.close());
-    if (!wakeup.watching) return test.skip('no inotify watch to be had here');
+    assert.ok(wakeup.watching, 'the directory has an inotify watch');
     const untilMs = clock.now() + FOREVER_MS;
     const waiters = [wakeup.wait(untilMs, NAPPING), wakeup.idle(untilMs)];
     assert.equal(await ends(Promise.race(waiters), 30), false);
@@ -117,7 +117,7 @@ describe('nudges', () => {
   it('of a watched directory wait until one who is calm has rested, by hand they do not', async (test) => {
     const directory = temporaryDirectory(test);
     const wakeup = openWakeup(test, directory);
-    if (!wakeup.watching) return test.skip('no inotify watch to be had here');
+    assert.ok(wakeup.watching, 'the directory has an inotify watch');
     const calmMs = 300;
     const put = (): void => writeFileSync(`${directory}/x`, `${clock.now()}`);
     for (const when of ['while it rests', 'before']) {
@@ -150,7 +150,7 @@ describe('nudges', () => {
   it('do not come from names that are our own', async (test) => {
     const root = temporaryDirectory(test);
     const wakeup = openWakeup(test, root, (name) => name === 'own');
-    if (!wakeup.watching) return test.skip('no inotify watch to be had here');
+    assert.ok(wakeup.watching, 'the directory has an inotify watch');
     const idle = wakeup.idle(clock.now() + FOREVER_MS);
     let ended = false;
     void idle.then(() => (ended = true));

@@ -6,7 +6,8 @@ import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { InputHints } from '../../src/inputs/files/hints.ts';
 
-const LONG_MS = 60_000;
+const HOUR_MS = 3_600_000;
+const HUNG_MS = 60_000;
 
 const open = async (context: TestContext, admit = (_path: string): boolean => true) => {
   const root = mkdtempSync(join(tmpdir(), 'flockstep-hints-'));
@@ -24,14 +25,14 @@ const open = async (context: TestContext, admit = (_path: string): boolean => tr
 
 /** Until the watcher listens: a change is made again and again, and only its hint ends the wait. */
 const hintOf = async (hints: InputHints, change: (round: number) => void): Promise<boolean> => {
-  for (let round = 0; round < 20; round++) {
-    const beganAt = performance.now();
-    const waiting = hints.wait(round < 19 ? 1_000 : LONG_MS / 6);
-    change(round);
-    await waiting;
-    if (performance.now() - beganAt < 900) return true;
-  }
-  return false;
+  const hung = AbortSignal.timeout(HUNG_MS);
+  let round = 0;
+  const changing = setInterval(() => change(round++), 100);
+  await hints.wait(HOUR_MS, hung);
+  clearInterval(changing);
+  // Takes the hint of the last change, which would end the next wait.
+  await hints.wait(300);
+  return !hung.aborted;
 };
 
 test('a new file, here or below, ends the wait', async (context) => {
@@ -47,14 +48,13 @@ test('a new file, here or below, ends the wait', async (context) => {
 test('what is not admitted gives no hint; time and an abort end the wait all the same', async (context) => {
   const { root, hints } = await open(context, (path) => !path.endsWith('/own'));
   assert.ok(await hintOf(hints, (round) => writeFileSync(join(root, `new-${round}`), 'x')));
-  await hints.wait(1_500); // What followed the last change.
   const beganAt = performance.now();
   const waiting = hints.wait(700);
   writeFileSync(join(root, 'own', 'file'), 'x');
   await waiting;
   assert.ok(performance.now() - beganAt >= 690, 'its time passed');
   const abort = new AbortController();
-  const aborted = hints.wait(LONG_MS, abort.signal);
+  const aborted = hints.wait(HOUR_MS, abort.signal);
   abort.abort();
   await aborted;
 });

@@ -3,7 +3,6 @@ import assert from 'node:assert/strict';
 import { renameSync, statSync, truncateSync, utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { FileClocks } from '../../src/inputs/files/file-clocks.ts';
 import { ReadingProgress } from '../../src/inputs/files/reading-progress.ts';
 import { ledgerCopy } from '../../src/ledger/copy.ts';
@@ -125,10 +124,12 @@ test('another file with the same size and time is read, before an attempt and in
 
 test('the time of a small file that has just changed is not recorded', async (t) => {
   const { inputs, corpus } = ground(t);
-  sparse(join(inputs, 'a'), 5000);
+  let nowMs = performance.now();
+  t.mock.method(performance, 'now', () => nowMs);
   const master = corpus();
+  sparse(join(inputs, 'a'), 5000);
   assert.equal(taken(await scan(master))[0]?.modifiedNs, undefined);
-  await sleep(40);
+  nowMs += 40;
   assert.notEqual(taken(await scan(master))[0]?.modifiedNs, undefined);
 });
 

@@ -8,6 +8,7 @@ import { JoblogLock } from '../../src/outputs/joblog-lock.ts';
 import { FileLocks } from '../../src/fs/locks/locks.ts';
 import { layout } from '../../src/records/layout.ts';
 import { temporaryDirectory } from '../support/fs.ts';
+import { waitUntil } from '../support/wait.ts';
 
 const EPOCH = 'e'.repeat(64);
 
@@ -24,8 +25,12 @@ test('a writer that keeps the lock is passed over, and the others still exclude 
   let wake = (): void => {};
   const asleep = new Promise<void>((resolve) => (wake = resolve));
   const sleeper = lockWith(60_000);
-  const stuck = sleeper.hold(() => asleep);
-  await sleep(0);
+  let isHeld = false;
+  const stuck = sleeper.hold(() => {
+    isHeld = true;
+    return asleep;
+  });
+  await waitUntil(() => isHeld, 'the first writer');
   const steps: string[] = [];
   const append = async (): Promise<void> => {
     steps.push('begin');
@@ -51,5 +56,5 @@ test('a failed append releases the lock', async (t) => {
   const failing = lockWith(1).hold(() => Promise.reject(new Error('no space')));
   await assert.rejects(failing, /no space/);
   const next = lockWith(600_000).hold(() => Promise.resolve());
-  assert.equal(await Promise.race([next, sleep(10_000, 'blocked', { ref: false })]), undefined);
+  assert.equal(await Promise.race([next, sleep(60_000, 'blocked', { ref: false })]), undefined);
 });

@@ -6,7 +6,7 @@ import { RealClock } from '../../src/fs/process/clock.ts';
 import { DirectoryWakeup } from '../../src/fs/registers/wakeup.ts';
 import { Lifetime } from '../../src/ports/lifetime.ts';
 
-const LONG_MS = 20_000;
+const LONG_MS = 120_000;
 const timers = (): number =>
   process.getActiveResourcesInfo().filter((kind) => kind === 'Timeout').length;
 

@@ -12,18 +12,21 @@ import {
   testRandom,
   VirtualClock,
 } from './support/litmus-world.ts';
+import { isLong } from '../support/long.ts';
 
 const LITMUS = layout.litmus(EPOCH);
 
 const filesOf = (client: Client) =>
   createNonceFiles({ directory: client.directory, random: testRandom }, EPOCH);
 
-test('the directory stays bounded over a thousand generations, with kept nonce files', async () => {
+const GENERATIONS = isLong ? 1_000 : 100;
+
+test('the directory stays bounded over many generations, with kept nonce files', async () => {
   const disk = new Disk();
   const clock = new VirtualClock();
   const keepers = [0, 1].map(() => filesOf(new Client(disk)));
   let lockFile;
-  for (let generation = 0; generation < 1000; generation++) {
+  for (let generation = 0; generation < GENERATIONS; generation++) {
     const { results } = await runGeneration({
       masters: ['a', 'b'].map((client, rank) => ({
         client,

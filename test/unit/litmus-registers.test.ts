@@ -19,9 +19,11 @@ import {
 
 const RANKS = [0, 1, 2];
 const TIMEOUT_MS = 30_000;
+/** Each look reads real files, so waiting for the timeout must not take one per millisecond. */
+const NAP_MS_MAX = 25;
 
 const wakeupOf = (clock: VirtualClock): Wakeup => ({
-  wait: () => clock.sleep(1),
+  wait: (_untilMs, attempt) => clock.sleep(Math.min(1 + attempt, NAP_MS_MAX)),
   idle: () => clock.sleep(1),
   nudge: () => undefined,
   close: () => undefined,

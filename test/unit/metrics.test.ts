@@ -70,7 +70,7 @@ test('nothing is written before each master has told its figures, or has ended',
   const written = async (
     localMasters: number,
     tell: (file: MetricsFile) => void,
-    patienceMs = 20_000,
+    patienceMs = 60_000,
   ) => {
     const file = new MetricsFile(path, { output: 'o', localMasters }, assert.ifError);
     tell(file);

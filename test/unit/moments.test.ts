@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { retryInputRead } from '../../src/fs/content.ts';
+import { retryBriefly } from '../../src/ports/retry-policy.ts';
 
 const failing = (code: string, times: number) => {
   const looks = { count: 0 };
@@ -23,7 +24,16 @@ test('an input that a busy server did not give at once is read, a closed one is 
 
 test('what a server never gives is told after a while', async () => {
   const gone = failing('EIO', Infinity);
-  const from = performance.now();
   await assert.rejects(retryInputRead(gone.step), { code: 'EIO' });
-  assert.ok(gone.looks.count > 3 && performance.now() - from < 5_000);
+  assert.ok(gone.looks.count > 3);
+});
+
+test('the pauses between brief retries add up to less than five seconds', async () => {
+  let sleptMs = 0;
+  const sleep = async (ms: number): Promise<number> => (sleptMs += ms);
+  await assert.rejects(
+    retryBriefly(failing('EIO', Infinity).step, sleep, () => true),
+    { code: 'EIO' },
+  );
+  assert.ok(sleptMs > 0 && sleptMs < 5_000, `${sleptMs} ms`);
 });

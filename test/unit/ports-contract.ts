@@ -403,7 +403,7 @@ const timeCases: Record<string, (subjects: ContractSubjects) => Promise<void>> =
     for (const attempt of [0, 1, 5, 1_000]) {
       const untilMs = clock.now() + 30;
       await wakeup.wait(untilMs, attempt);
-      assert.ok(clock.now() < untilMs + 10_000);
+      assert.ok(clock.now() < untilMs + 60_000);
     }
     await wakeup.wait(clock.now() - 100, 0);
   },

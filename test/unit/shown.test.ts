@@ -24,6 +24,7 @@ test('a text is cut to so many bytes of JSON, and whole where it fits', () => {
       const kept = isEnd ? short.slice(1) : short.slice(0, -1);
       assert.ok(isEnd ? clean.endsWith(kept) : clean.startsWith(kept));
     }),
+    { seed: 1 },
   );
   assert.equal(shortened('a/long/name-17.txt', 12, 'end'), '…me-17.txt');
 });

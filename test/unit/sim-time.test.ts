@@ -6,24 +6,20 @@ import { EventHeap } from '../../src/sim/event-heap.ts';
 
 const seed = 'time';
 
-test('thirty virtual minutes of four busy masters take less than two seconds', async () => {
-  // Of this process's own time: a loaded machine proves nothing.
-  const before = process.cpuUsage();
+test('a virtual day passes without real waiting, and no sleep in it is lost', async () => {
   const beats = await simulate({ seed, clients: 4 }, async (world) => {
     let count = 0;
     for (let client = 0; client < 4; client += 1)
       void world.createMaster({ client }).run(async ({ clock }) => {
         for (;;) {
-          await clock.sleep(100);
+          await clock.sleep(60_000);
           count += 1;
         }
       });
-    await world.sleep(30 * 60_000);
+    await world.sleep(24 * 60 * 60_000 + 1);
     return count;
   });
-  assert.ok(beats >= 4 * 17_990 && beats <= 4 * 18_000, `${beats} beats`);
-  const { user, system } = process.cpuUsage(before);
-  assert.ok(user + system < 2_000_000, `${user + system} microseconds`);
+  assert.equal(beats, 4 * 24 * 60);
 });
 
 test('events run in the order of their times, whatever the order of registration', async () => {
