@@ -97,6 +97,9 @@ const start: World = {
 class Search {
   private readonly broken: Broken;
   readonly seen = new Set<string>();
+  private readonly numbers = new Map<string, number>();
+  /** The parts of the world whose moves are being made. A move leaves most of them as they are. */
+  private current = new Map<object, number>();
   ended = 0;
 
   constructor(broken: Broken) {
@@ -171,7 +174,6 @@ class Search {
 
   private *moves(world: World): Generator<World> {
     const { log, logView, isVoucherDead, adds } = world;
-    if (!isVoucherDead) yield { ...world, isVoucherDead: true };
     for (const name of MASTERS) {
       const master = world.masters[name];
       if (master === undefined || (name === 1 && isVoucherDead)) continue;
@@ -204,6 +206,8 @@ class Search {
         yield this.change(fenced, name, { isFenced: true, read: number, known: number });
       }
     }
+    // The last move is searched first, and most missing rules show soon after this one.
+    if (!isVoucherDead) yield { ...world, isVoucherDead: true };
   }
 
   private enter(world: World, name: Name): World {
@@ -218,13 +222,26 @@ class Search {
     });
   }
 
+  /** Equal parts get the same number, which keeps the keys of worlds short. */
+  private numberOf(part: Master | RootGate): number {
+    const known = this.current.get(part);
+    if (known !== undefined) return known;
+    const text = JSON.stringify(part);
+    const number = this.numbers.get(text) ?? this.numbers.size;
+    this.numbers.set(text, number);
+    return number;
+  }
+
+  private keyOf({ log, logView, isVoucherDead, root, masters, adds, probes }: World): string {
+    const parts = [root, ...masters].map((part) => this.numberOf(part));
+    return JSON.stringify([log, logView, isVoucherDead, parts, adds, probes]);
+  }
+
   /** The first world in which root has left a job that goes on, or null. */
   run(): World | null {
     const queue = [start];
+    this.seen.add(this.keyOf(start));
     for (let world = queue.pop(); world !== undefined; world = queue.pop()) {
-      const key = JSON.stringify(world);
-      if (this.seen.has(key)) continue;
-      this.seen.add(key);
       if (world.root.state === 'done') {
         this.ended += 1;
         const members = membersIn(world.masters[0]?.view ?? 0);
@@ -233,7 +250,15 @@ class Search {
         if (world.log.at(-1) === true || writes) return world;
         continue;
       }
-      queue.push(...this.moves(world));
+      this.current = new Map(
+        [world.root, ...world.masters].map((part) => [part, this.numberOf(part)]),
+      );
+      for (const next of this.moves(world)) {
+        const key = this.keyOf(next);
+        if (this.seen.has(key)) continue;
+        this.seen.add(key);
+        queue.push(next);
+      }
     }
     return null;
   }
