@@ -5,23 +5,23 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { sealRecord } from '../../src/records/envelope.ts';
 import {
-  allEnded,
   assertComplete,
   assertExecutedOnce,
   assertRefused,
   directoryOf,
   makePlaces,
-  master,
   resealed,
+  masterHere,
 } from './bad-input-helpers.ts';
-import { flockstep, makeGround, waitUntil } from './cli-helpers.ts';
+import { makeGround, waitUntil } from './cli-helpers.ts';
+import { command } from '../support/command.ts';
 
 test('another release: a master that meets one is refused by name, and the running job goes on', async (t) => {
   const ground = makeGround(t, 2);
   makePlaces(ground);
-  const command = [ground.patient, '{}'];
+  const job = { command: [ground.patient, '{}'] };
   // As a master of another release, it takes nobody in.
-  const first = master(t, ground, { command, more: ['--fail-fast'] });
+  const first = masterHere(t, ground, { ...job, more: ['--fail-fast'] });
   await waitUntil(() => ground.executions().length === 1, 'the first one to work');
   const roster = join(directoryOf(ground), 'roster', 'one');
   const [name = ''] = readdirSync(roster);
@@ -29,8 +29,8 @@ test('another release: a master that meets one is refused by name, and the runni
   const record = readFileSync(path);
   for (const schema of ['flockstep-roster-v1', 'flockstep-roster-v2', 'flockstep-roster-v9']) {
     writeFileSync(path, resealed(record, { schema }));
-    const late = ['one', 'two'].map((run) => master(t, ground, { run, command }));
-    for (const refused of await allEnded(late)) {
+    const late = ['one', 'two'].map((run) => masterHere(t, ground, { ...job, run }));
+    for (const refused of await Promise.all(late)) {
       const code = refused.stderr.includes('[E_RECORD]') ? 'E_RECORD' : 'E_IN_USE';
       assertRefused(refused, code, /another release of flockstep/, directoryOf(ground));
       assert.equal(refused.status, 69);
@@ -39,7 +39,7 @@ test('another release: a master that meets one is refused by name, and the runni
   }
   writeFileSync(path, record);
   ground.allow();
-  assertComplete(await first.ended, ground.output, 2);
+  assertComplete(await first, ground.output, 2);
   assertExecutedOnce(ground, 2);
 });
 
@@ -51,7 +51,7 @@ const namesAndTimes = (root: string): string[] =>
 test('another release: every command refuses a job that requires a capability, and changes nothing', async (t) => {
   const { input, output, quick } = makeGround(t, 2);
   const run = ['run', '--input', input, '--output', output, '--quiet', '--', quick, '{}'];
-  assert.equal((await flockstep(t, run).ended).status, 0);
+  assert.equal((await command(run)).status, 0);
   const required = join(output, '.flockstep', 'requires.steps');
   mkdirSync(required);
   const before = namesAndTimes(output);
@@ -59,7 +59,7 @@ test('another release: every command refuses a job that requires a capability, a
   for (const words of [
     run,
     run.toSpliced(1, 0, '--dry-run'),
-    ...plain.map((command) => [command, output]),
+    ...plain.map((name) => [name, output]),
     ['logs', output, '0.txt'],
     ['findings', output],
     ['cancel', output, '0.txt'],
@@ -67,18 +67,18 @@ test('another release: every command refuses a job that requires a capability, a
     ['leases', 'list', output],
     ['gc', output, '--retire', '--yes'],
   ]) {
-    const { status, stderr } = await flockstep(t, words).ended;
+    const { status, stderr } = await command(words);
     assert.equal(status, 69, `${words[0]}: ${stderr}`);
     assert.match(stderr, /^flockstep: .*another release .* requires "steps".*\[E_RECORD\]\n$/);
   }
   assert.deepEqual(namesAndTimes(output), before);
   rmdirSync(required);
-  assert.equal((await flockstep(t, run).ended).status, 0);
+  assert.equal((await command(run)).status, 0);
 });
 
 test('another release: a submission to an unknown batch system is refused', async (t) => {
   const { input, output, quick } = makeGround(t, 1);
-  await flockstep(t, ['run', '--input', input, '--output', output, '--', quick, '{}']).ended;
+  await command(['run', '--input', input, '--output', output, '--', quick, '{}']);
   const path = join(output, '.flockstep');
   mkdirSync(join(path, 'submissions/1/closed'), { recursive: true });
   const record = {
@@ -87,9 +87,9 @@ test('another release: a submission to an unknown batch system is refused', asyn
     ...{ identity: 'b'.repeat(32), nodes: 2 },
     inputs: [{ name: 'list.txt', sha256: 'c'.repeat(64), bytes: 4 }],
   };
-  const withRecord = (command: string, more: object) => {
+  const withRecord = (name: string, more: object) => {
     writeFileSync(join(path, 'submissions/1/submission.json'), sealRecord({ ...record, ...more }));
-    return flockstep(t, [command, output]).ended;
+    return command([name, output]);
   };
   assert.equal((await withRecord('status', {})).status, 0);
   assert.equal((await withRecord('status', { system: 'PBS', cluster: 'far' })).status, 0);

@@ -5,16 +5,16 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { golden } from '../support/golden.ts';
 import {
-  allEnded,
   assertComplete,
   assertRefused,
   directoryOf,
   makePlaces,
-  master,
-  masters,
   visibleResults,
+  masterHere,
+  mastersHere,
 } from './bad-input-helpers.ts';
-import { flockstep, makeGround, reportIn, type Ground } from './cli-helpers.ts';
+import { makeGround, reportIn, type Ground } from './cli-helpers.ts';
+import { command } from '../support/command.ts';
 
 const runOn = (ground: Ground, more: readonly string[], script: string): string[] => [
   ...['run', '--input', ground.input, '--output', ground.output, '--workers', '1'],
@@ -26,24 +26,24 @@ test('a command that is not there, is no program, or is not executable', async (
   makePlaces(ground);
   const plain = join(ground.path, 'plain.sh');
   writeFileSync(plain, '#!/bin/sh\n', { mode: 0o644 });
-  for (const command of [
+  for (const program of [
     join(ground.path, 'nowhere'),
     plain,
     ground.input,
     'no-such-program-anywhere',
   ] as const)
-    for (const ended of await allEnded(masters(t, ground, { size: 2, command: [command, '{}'] }))) {
+    for (const ended of await mastersHere(t, ground, { size: 2, command: [program, '{}'] })) {
       assertRefused(ended, 'E_COMMAND');
       golden(t, ended.stderr);
     }
   assert.ok(!existsSync(join(directoryOf(ground), 'flockstep.json')), 'nothing was written');
-  assertComplete(await master(t, ground).ended, ground.output, 1);
+  assertComplete(await masterHere(t, ground), ground.output, 1);
 });
 
 test('one that dies by a signal, exits non-zero, cannot be interpreted', async (t) => {
   const ground = makeGround(t, 3);
   const script = 'case $(cat "$1") in *0) kill -SEGV $$;; *1) exit 9;; esac; cat "$1"';
-  const ended = await flockstep(t, runOn(ground, [], script)).ended;
+  const ended = await command(runOn(ground, [], script));
   assert.equal(ended.status, 1, ended.stderr);
   assert.deepEqual([reportIn(ended).published, reportIn(ended).failed], [1, 2]);
   assert.match(ended.stderr, /0\.txt: .*SIGSEGV/);
@@ -52,9 +52,9 @@ test('one that dies by a signal, exits non-zero, cannot be interpreted', async (
   const bad = join(ground.path, 'bad.sh');
   writeFileSync(bad, '#!/no/such/interpreter\n', { mode: 0o755 });
   const other = makeGround(t, 1);
-  const uninterpreted = await flockstep(t, [
+  const uninterpreted = await command([
     ...['run', '--input', other.input, '--output', other.output, '--json', '--', bad, '{}'],
-  ]).ended;
+  ]);
   assert.equal(uninterpreted.status, 1, uninterpreted.stderr);
   assert.match(uninterpreted.stderr, /could not be started: .*ENOENT/);
 });
@@ -77,7 +77,7 @@ test(`what must not be left in {out}: ${LEFT.map(([name]) => name).join(', ')}`,
   const cases = LEFT.map(([, script], index) => `*' ${index}') ${script};;`).join('\n');
   const script = `case $(cat "$1") in\n${cases}\n*) mkdir "$2/d"; echo fine >"$2/d/fine";; esac`;
   const limits = ['--max-out-files', '10', '--max-out-bytes', '3000', '--max-item-bytes', '2000'];
-  const ended = await flockstep(t, runOn(ground, ['--feedback', ...limits], script)).ended;
+  const ended = await command(runOn(ground, ['--feedback', ...limits], script));
   assert.equal(ended.status, 1, ended.stderr);
   const report = reportIn(ended);
   // The file that the last one leaves is adopted, and leaves itself again.

@@ -18,15 +18,15 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { golden } from '../support/golden.ts';
 import {
-  allEnded,
   assertComplete,
   assertExecutedOnce,
   assertRefused,
   directoryOf,
   makePlaces,
-  master,
-  masters,
   masterWords,
+  masterHere,
+  mastersHere,
+  LONG_TTL_S,
 } from './bad-input-helpers.ts';
 import { makeGround, type Ground } from './cli-helpers.ts';
 import { CLI } from '../support/processes.ts';
@@ -83,14 +83,14 @@ for (const which of ['coordination', 'output'] as const)
     const path = which === 'output' ? ground.output : directoryOf(ground);
     for (const { spoil, mend } of CASES) {
       spoil(path);
-      for (const ended of await allEnded(masters(t, ground, { size: 2 }))) {
+      for (const ended of await mastersHere(t, ground, { size: 2 })) {
         assertRefused(ended, 'E_DIRECTORY', path);
         golden(t, ended.stderr);
       }
       mend(path);
       assert.deepEqual(readdirSync(path), [], 'nothing was written');
     }
-    const [ended] = await allEnded(masters(t, ground, { size: 2 }));
+    const [ended] = await mastersHere(t, ground, { size: 2 });
     assert.ok(ended !== undefined);
     assertComplete(ended, ground.output, 2);
     assertExecutedOnce(ground, 2);
@@ -101,11 +101,11 @@ test("a coordination directory that holds somebody's files", async (t) => {
   makePlaces(ground);
   const thesis = join(directoryOf(ground), 'thesis.tex');
   writeFileSync(thesis, 'dear');
-  for (const ended of await allEnded(masters(t, ground, { size: 2 })))
+  for (const ended of await mastersHere(t, ground, { size: 2 }))
     assertRefused(ended, 'E_DIRECTORY', directoryOf(ground), /holds "thesis.tex"/);
   assert.deepEqual(readdirSync(directoryOf(ground)), ['thesis.tex']);
   rmSync(thesis);
-  const ended = await master(t, ground).ended;
+  const ended = await masterHere(t, ground);
   assertComplete(ended, ground.output, 2);
 });
 
@@ -122,7 +122,7 @@ const asNobody = (ground: Ground): { status: number | null; stderr: string; stdo
     'setpriv',
     [
       ...['--reuid', `${NOBODY}`, '--regid', `${NOBODY}`, '--clear-groups'],
-      ...[process.execPath, CLI, ...masterWords(ground)],
+      ...[process.execPath, CLI, ...masterWords(ground, { ttlS: LONG_TTL_S })],
     ],
     { encoding: 'utf8' },
   );
@@ -162,10 +162,10 @@ test('coordination and output directory on different file systems', async (t) =>
   makePlaces(ground);
   const other = join(small, 'out');
   mkdirSync(other);
-  for (const ended of await allEnded(masters(t, ground, { size: 2, output: other })))
+  for (const ended of await mastersHere(t, ground, { size: 2, output: other }))
     assertRefused(ended, 'E_NOT_QUALIFIED', /publication_replace/, /on one file system/);
   assert.deepEqual(readdirSync(other), ['.flockstep-dir']);
-  const ended = await master(t, ground).ended;
+  const ended = await masterHere(t, ground);
   assertComplete(ended, ground.output, 2);
   assert.ok(!existsSync(join(other, 'results')));
 });

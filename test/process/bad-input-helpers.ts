@@ -15,6 +15,10 @@ import { openHost } from '../../src/api/host.ts';
 import { silentLog } from '../../src/ports/log.ts';
 import { runMaster } from '../../src/master/master.ts';
 import { flockstep, reportIn, type Ended, type Ground, type Running } from './cli-helpers.ts';
+import { reportOf } from '../../src/job/report-record.ts';
+
+/** A member TTL for tests in which no living master may count as lost. */
+export const LONG_TTL_S = 30;
 
 export interface MasterWords {
   readonly size?: number;
@@ -24,6 +28,7 @@ export interface MasterWords {
   readonly input?: string;
   readonly output?: string;
   readonly dir?: string;
+  readonly ttlS?: number;
   /** Further options, which win. */
   readonly more?: readonly string[];
   readonly command?: readonly string[];
@@ -34,12 +39,12 @@ export const directoryOf = (ground: Ground): string => join(ground.path, 'dir');
 
 /** Words of one master; with --quiet, so that what went wrong is all that it says. */
 export const masterWords = (ground: Ground, words: MasterWords = {}): string[] => {
-  const { size = 1, rank = 0, run = 'one' } = words;
+  const { size = 1, rank = 0, run = 'one', ttlS = 2 } = words;
   return [
     ...['master', '--size', String(size), '--run-id', run],
     ...(rank === null ? [] : ['--rank', String(rank)]),
     ...['--input', words.input ?? ground.input, '--output', words.output ?? ground.output],
-    ...['--dir', words.dir ?? directoryOf(ground), '--workers', '1', '--member-ttl', '2'],
+    ...['--dir', words.dir ?? directoryOf(ground), '--workers', '1', '--member-ttl', `${ttlS}`],
     ...['--quiet', '--json', ...(words.more ?? [])],
     ...['--', ...(words.command ?? [ground.quick, '{}'])],
   ];
@@ -57,24 +62,47 @@ export const master = (
  * command would tell it, at a fraction of the price. The way from there to the shell is seen by `master`.
  * Many share one event loop, so each has more time.
  */
-export const masterHere = async (ground: Ground, words: MasterWords = {}): Promise<Ended> => {
-  const more = [...(words.more ?? []), '--member-ttl', '10'];
-  const result = parse(masterWords(ground, { ...words, more }), {});
+export const masterHere = async (
+  context: TestContext,
+  ground: Ground,
+  words: MasterWords = {},
+): Promise<Ended> => {
+  const result = parse(masterWords(ground, { ttlS: LONG_TTL_S, ...words }), {});
   assert.equal(result.kind, 'command');
   const settings = settingsOf(
     result.parsed,
     { kind: 'none', run: null },
     { directory: ground.path, processors: 1, randomRun: 'f'.repeat(32) },
   );
-  const never = new AbortController().signal;
-  const control = { drain: never, now: never, onEvent: () => undefined };
-  const { error, exitCode } = await openHost(hostOptions(settings, silentLog), settings.master)
+  const stop = new AbortController();
+  const control = { drain: stop.signal, now: stop.signal, onEvent: () => undefined };
+  const running = openHost(hostOptions(settings, silentLog), settings.master)
     .then((ports) => runMaster(settings.master, ports, control))
     .catch(failedOutcome);
-  if (error === null) return { status: exitCode, stdout: '', stderr: '' };
-  const line = errorLine(new FlockstepError(error.code, error.message));
-  return { status: exitCode, stdout: '', stderr: `${line}\n` };
+  context.after(async () => {
+    stop.abort();
+    await running;
+  });
+  const outcome = await running;
+  const { error, exitCode } = outcome;
+  return {
+    status: exitCode,
+    stdout: JSON.stringify(reportOf(outcome, { run: settings.master.run, elapsedMs: 0 })),
+    stderr: error === null ? '' : `${errorLine(new FlockstepError(error.code, error.message))}\n`,
+  };
 };
+
+/** All masters of one run inside this process, by rank. */
+export const mastersHere = (
+  context: TestContext,
+  ground: Ground,
+  words: MasterWords & { readonly size: number },
+): Promise<Ended[]> =>
+  Promise.all(
+    Array.from({ length: words.size }, (_, rank) =>
+      masterHere(context, ground, { ...words, rank }),
+    ),
+  );
 
 /** All masters of one run, ranks given. */
 export const masters = (

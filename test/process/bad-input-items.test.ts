@@ -9,15 +9,17 @@ import {
   assertExecutedOnce,
   assertRefused,
   makePlaces,
-  master,
   visibleResults,
+  masterHere,
 } from './bad-input-helpers.ts';
 import { printable } from '../../src/words/words.ts';
 import { flockstep, makeGround, reportIn, waitUntil } from './cli-helpers.ts';
+import { command } from '../support/command.ts';
+import { untilListed } from '../support/listed.ts';
 
 const words = (ground: { input: string; output: string; quick: string }): string[] => [
   ...['run', '--input', ground.input, '--output', ground.output, '--workers', '1'],
-  ...['--member-ttl', '2', '--json'],
+  '--json',
 ];
 
 test('I13: --quiet tells errors all the same, and --json names refused inputs of all masters', async (t) => {
@@ -25,7 +27,7 @@ test('I13: --quiet tells errors all the same, and --json names refused inputs of
   const names = Array.from({ length: 6 }, (_, index) => `gone-\u009b\u202e${index}`);
   for (const name of names) symlinkSync('nowhere', join(ground.input, name));
   const run = [...words(ground), '--quiet', '--max-attempts', '1', '--masters', '2'];
-  const ended = await flockstep(t, [...run, '--', 'sh', '-c', 'grep -v 1 "$1"', 'sh', '{}']).ended;
+  const ended = await command([...run, '--', 'sh', '-c', 'grep -v 1 "$1"', 'sh', '{}']);
   assert.equal(ended.status, 1, ended.stderr);
   const { refusedInputs = [], perMaster } = reportIn(ended);
   assert.ok(perMaster.every((each) => each.refusedInputs > 0 && !('refused' in each)));
@@ -48,8 +50,8 @@ test('inputs that cannot be read are named, the others are done; mended, they ar
     Buffer.from('.txt'),
   ]);
   writeFileSync(badName, 'input bytes\n');
-  const run = [...words(ground), '--masters', '2', '--', ground.quick, '{}'];
-  const ended = await flockstep(t, run).ended;
+  const run = [...words(ground), '--', ground.quick, '{}'];
+  const ended = await command(run);
   assert.equal(ended.status, 1, ended.stderr);
   const report = reportIn(ended);
   assert.deepEqual([report.items, report.published, report.failed], [4, 4, 0]);
@@ -61,7 +63,7 @@ test('inputs that cannot be read are named, the others are done; mended, they ar
   assert.match(ended.stderr, /pipe.*is not a regular file/);
   writeFileSync(outside, 'input 3\n');
   rmSync(join(ground.input, 'pipe'));
-  assertComplete(await flockstep(t, run).ended, ground.output, 5);
+  assertComplete(await command(run), ground.output, 5);
 });
 
 test('an input that is changed or removed before its turn is never worked on as it was', async (t) => {
@@ -69,6 +71,7 @@ test('an input that is changed or removed before its turn is never worked on as 
   const run = [...words(ground), '--', ground.patient, '{}'];
   const running = flockstep(t, run);
   await waitUntil(() => ground.executions().length > 0, 'the first command to begin');
+  await untilListed(ground.output);
   writeFileSync(join(ground.input, '1.txt'), 'input changed\n');
   rmSync(join(ground.input, '2.txt'));
   // Whichever was first, it was opened before and is not touched by this test.
@@ -81,7 +84,7 @@ test('an input that is changed or removed before its turn is never worked on as 
   assert.equal(visibleResults(ground.output).length, 2);
   const done = ground.executions().filter((line) => line.startsWith('input'));
   assert.deepEqual(done.slice(1), ['input changed'], 'as it was it is not worked on');
-  const again = await flockstep(t, run).ended;
+  const again = await command(run);
   assert.equal(again.status, 0, again.stderr);
   const { items, attempts, setAside } = reportIn(again);
   assert.deepEqual([items, attempts, setAside], [2, 0, 1], 'the removed input is set aside');
@@ -103,7 +106,7 @@ test('a list with missing, repeated and odd paths', async (t) => {
   ]);
   writeFileSync(list, bytes);
   const run = ['run', '--input', list, '--output', ground.output, '--workers', '1', '--json'];
-  const ended = await flockstep(t, [...run, '--', ground.quick, '{}']).ended;
+  const ended = await command([...run, '--', ground.quick, '{}']);
   assert.equal(ended.status, 1, ended.stderr);
   const report = reportIn(ended);
   assert.deepEqual([report.items, report.published], [3, 3]);
@@ -119,7 +122,7 @@ test('a list with missing, repeated and odd paths', async (t) => {
     9,
   );
   writeFileSync(list, 'in/0.txt\nin/1.txt\nin/2.txt');
-  assertComplete(await flockstep(t, [...run, '--', ground.quick, '{}']).ended, ground.output, 3);
+  assertComplete(await command([...run, '--', ground.quick, '{}']), ground.output, 3);
   assertExecutedOnce(ground, 3);
 });
 
@@ -127,21 +130,20 @@ test('no list, an unreadable one, no inputs at all', async (t) => {
   const ground = makeGround(t, 2);
   makePlaces(ground);
   const gone = join(ground.path, 'no-list');
-  assertRefused(await master(t, ground, { input: gone }).ended, 'E_USAGE', gone, /does not exist/);
+  assertRefused(await masterHere(t, ground, { input: gone }), 'E_USAGE', gone, /does not exist/);
   const list = join(ground.path, 'empty-list');
   writeFileSync(list, '\n\n');
   const empty = join(ground.path, 'empty');
   mkdirSync(empty);
-  const run = (input: string, stdin?: string) =>
-    flockstep(
-      t,
-      [
-        ...['run', '--input', input, '--output', `${ground.output}-${input.length}`],
-        ...['--workers', '1', '--json', '--', ground.quick, '{}'],
-      ],
-      stdin === undefined ? {} : { stdin },
-    ).ended;
-  for (const ended of [await run(list), await run(empty), await run('-', '')]) {
+  const run = (input: string): string[] => [
+    ...['run', '--input', input, '--output', `${ground.output}-${input.length}`],
+    ...['--workers', '1', '--json', '--', ground.quick, '{}'],
+  ];
+  for (const ended of [
+    await command(run(list)),
+    await command(run(empty)),
+    await flockstep(t, run('-'), { stdin: '' }).ended,
+  ]) {
     assert.equal(ended.status, 0, ended.stderr);
     assert.equal(reportIn(ended).items, 0);
     assert.match(ended.stderr, /no input|0 items|nothing to do|0 published/i);
@@ -170,7 +172,7 @@ test('names with spaces, newlines, quotes, leading dashes and more reach the com
   for (const [index, name] of names.entries())
     writeFileSync(join(index % 2 === 0 ? ground.input : folder, name), `input ${index}\n`);
   const run = [...words(ground), '--masters', '2', '--', ground.quick, '{}'];
-  const ended = await flockstep(t, run).ended;
+  const ended = await command(run);
   assertComplete(ended, ground.output, names.length);
   assertExecutedOnce(ground, names.length);
   assert.ok(!readdirSync(ground.path).includes('oops'));

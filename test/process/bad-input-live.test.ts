@@ -1,10 +1,8 @@
 /**
  * Registers overwritten under masters that work, and the records that only two clients have (the
- * cluster lock, the renewal configuration): by processes with injected identities. In the short form
- * the first damage of each of these meets processes, the others meet both masters inside this one.
+ * cluster lock, the renewal configuration): by masters with injected identities.
  */
 import assert from 'node:assert/strict';
-import { spawn } from 'node:child_process';
 import {
   cpSync,
   mkdirSync,
@@ -16,29 +14,31 @@ import {
   truncateSync,
   writeFileSync,
 } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
+import type { MasterOutcome } from '../../src/members/events.ts';
 import { capacityOf, decodeLine } from '../../src/members/rules/register.ts';
 import {
-  allEnded,
   assertComplete,
   assertExecutedOnce,
   assertRefused,
   directoryOf,
   makePlaces,
+  mastersHere,
+  LONG_TTL_S,
+  allEnded,
   masters,
 } from './bad-input-helpers.ts';
-import { runClient, type ClientOutcome } from './bad-input-client.ts';
 import { makeGround, waitUntil, type Ground, type Running } from './cli-helpers.ts';
 import { isLong } from '../support/long.ts';
-import { capture } from '../support/processes.ts';
+import { runAsClient } from '../support/synthetic-client.ts';
 
-/** Damage is named after 2 s; until then its master must not count as lost. */
+/** Damage is named after 2 s. A longer TTL could slow the heartbeats that heal it before then. */
 const words = (ground: Ground) =>
   ({
     size: 2,
     command: [ground.patient, '{}'],
-    more: ['--member-ttl', '6'],
+    ttlS: 6,
   }) as const;
 
 const startPatient = async (t: TestContext, ground: Ground): Promise<Running[]> => {
@@ -148,7 +148,7 @@ test('a live register replaced by something else is named by every master', asyn
       renameSync(path, join(ground.path, 'away'));
       rmSync(`${path}.good`, { force: true });
       ground.allow();
-      const [ended] = await allEnded(masters(t, ground, words(ground)));
+      const [ended] = await mastersHere(t, ground, words(ground));
       assert.ok(ended !== undefined);
       assertComplete(ended, ground.output, 3);
       assertExecutedOnce(ground, 3);
@@ -156,27 +156,28 @@ test('a live register replaced by something else is named by every master', asyn
   );
 });
 
-/** Both clients of one run inside this process, at a fraction of the price. */
-const runClientsHere = (ground: Ground): Promise<ClientOutcome[]> =>
-  Promise.all([0, 1].map((rank) => runClient(rank, ground.path)));
-
-/** Both clients of one run, from start to end. */
-const runClients = (t: TestContext, ground: Ground): Promise<ClientOutcome[]> => {
-  const program = resolve(import.meta.dirname, 'bad-input-client.js');
-  return Promise.all(
-    [0, 1].map(async (rank) => {
-      const child = spawn(process.execPath, [program, String(rank), ground.path], {
-        stdio: ['ignore', 'pipe', 'inherit'],
-      });
-      t.after(() => child.kill('SIGKILL'));
-      return JSON.parse((await capture(child).ended).stdout) as ClientOutcome;
-    }),
+/** Both clients of one run. Under injected identities they prove the lock as two hosts do. */
+const runClients = (ground: Ground): Promise<MasterOutcome[]> =>
+  Promise.all(
+    [0, 1].map((rank) =>
+      runAsClient(
+        `client-${rank}`,
+        { dir: directoryOf(ground), output: ground.output, input: ground.input },
+        {
+          run: 'clients',
+          size: 2,
+          rank,
+          command: ['cat', '{}'],
+          maxAttempts: 1,
+          memberTtlMs: 1000 * LONG_TTL_S,
+        },
+      ),
+    ),
   );
-};
 
-const assertClientsDone = (outcomes: readonly ClientOutcome[], items: number): void => {
-  for (const { exitCode, error, verified, done } of outcomes)
-    assert.deepEqual([exitCode, error, verified, done], [0, null, true, items]);
+const assertClientsDone = (outcomes: readonly MasterOutcome[], items: number): void => {
+  for (const { exitCode, error, summary } of outcomes)
+    assert.deepEqual([exitCode, error, summary?.verified, summary?.done], [0, null, true, items]);
 };
 
 const plain: Readonly<Record<string, Mutation>> = {
@@ -194,7 +195,7 @@ const plain: Readonly<Record<string, Mutation>> = {
 test(`two clients, their lock file: ${Object.keys(plain).join(', ')}`, async (t) => {
   const ground = makeGround(t, 3);
   makePlaces(ground);
-  assertClientsDone(await runClients(t, ground), 3);
+  assertClientsDone(await runClients(ground), 3);
   const epochs = join(directoryOf(ground), 'epochs');
   const place = join(epochs, readdirSync(epochs)[0] as string);
   // Each view has locks of its own: one of those of the view which the next run will make.
@@ -202,26 +203,25 @@ test(`two clients, their lock file: ${Object.keys(plain).join(', ')}`, async (t)
   const good = readFileSync(join(place, 'cluster.1.0.lock'));
   writeFileSync(path, good);
   await Promise.all(
-    Object.entries(plain).map(async ([how, mutation], index) => {
+    Object.entries(plain).map(async ([how, mutation]) => {
       const copy = makeGround(t, 0);
       for (const part of ['in', 'out', 'dir'])
         cpSync(join(ground.path, part), join(copy.path, part), { recursive: true });
       const copied = path.replace(ground.path, copy.path);
       mutation(copied, good);
-      const isHere = index > 0 && !isLong;
-      for (const outcome of await (isHere ? runClientsHere(copy) : runClients(t, copy))) {
+      for (const outcome of await runClients(copy)) {
         assert.deepEqual([outcome.exitCode, outcome.error?.code], [65, 'E_NOT_QUALIFIED'], how);
         assert.ok(outcome.error?.message.includes(copied), `${how}: ${outcome.error?.message}`);
       }
     }),
   );
   truncateSync(path, 10);
-  const [refused] = await runClients(t, ground);
+  const [refused] = await runClients(ground);
   assert.equal(refused?.exitCode, 65);
   writeFileSync(path, good);
   writeFileSync(join(ground.input, 'new.txt'), 'input new\n');
-  assertClientsDone(await runClients(t, ground), 4);
+  assertClientsDone(await runClients(ground), 4);
   rmSync(path);
   writeFileSync(join(ground.input, 'newer.txt'), 'input newer\n');
-  assertClientsDone(await runClients(t, ground), 5);
+  assertClientsDone(await runClients(ground), 5);
 });

@@ -3,8 +3,7 @@
  * run names the file and ends with one code on every master; with the record back, or away where it
  * can be done without, the same command does what is left.
  *
- * Of each kind of record the first damage meets two processes, of the latest view all damages meet
- * processes; the others meet a master inside this one. FLOCKSTEP_TEST_LONG=1: all meet processes.
+ * The masters run inside this process. The first damage of each kind meets two of them.
  */
 import assert from 'node:assert/strict';
 import {
@@ -28,16 +27,18 @@ import {
   assertRefused,
   directoryOf,
   makePlaces,
-  master,
   masterHere,
   masters,
   masterWords,
   resealed,
   visibleResults,
   type MasterWords,
+  mastersHere,
+  LONG_TTL_S,
 } from './bad-input-helpers.ts';
 import { flockstep, makeGround, waitUntil, type Ended, type Ground } from './cli-helpers.ts';
 import { temporaryDirectory } from '../support/fs.ts';
+import { untilListed } from '../support/listed.ts';
 import { isLong } from '../support/long.ts';
 
 const ITEMS = 4;
@@ -90,6 +91,16 @@ const oversized =
   (path) =>
     truncateSync(path, bound + 1);
 
+/** The short form tries every damage on the latest view, and on other records the usual ones and `more`. */
+const sealedWith = (more: string, bound: number): Record<string, Mutation> => ({
+  ...Object.fromEntries(
+    Object.entries(SEALED).filter(
+      ([name]) => isLong || ['truncated', 'a flipped byte', more].includes(name),
+    ),
+  ),
+  oversized: oversized(bound),
+});
+
 /** A job of one shard and one master, stopped after its first item. Its inputs are a list. */
 const makeStoppedJob = async (t: TestContext, ground: Ground, isStored = false): Promise<void> => {
   makePlaces(ground);
@@ -109,6 +120,7 @@ const makeStoppedJob = async (t: TestContext, ground: Ground, isStored = false):
     isStored ? words.toSpliced(words.indexOf('--size'), 2, '--join') : words,
   );
   await waitUntil(() => ground.executions().length > 0, 'the first command to begin');
+  await untilListed(ground.output, directoryOf(ground));
   running.child.kill('SIGTERM');
   ground.allow();
   const ended = await running.ended;
@@ -121,6 +133,7 @@ const jobWords = (ground: Ground, words: MasterWords = {}): MasterWords => ({
   // The command is part of what all masters must have equal, and every copy has its own path.
   command: ['sh', '-c', 'cat "$1"', 'sh', '{}'],
   more: ['--shards', '1'],
+  ttlS: LONG_TTL_S,
   ...words,
 });
 
@@ -155,8 +168,6 @@ interface Kind {
   readonly path: (ground: Ground) => string;
   /** How the job completes once the bad file is moved away; null: it must be put back. */
   readonly away: 'completes' | null;
-  /** Each damage meets processes, also in the short form. */
-  readonly isShown?: true;
 }
 
 const RUN = 'one';
@@ -164,20 +175,19 @@ const RUN = 'one';
 const KINDS: readonly Kind[] = [
   {
     name: 'flockstep.json',
-    mutations: { ...SEALED, oversized: oversized(4096) },
+    mutations: sealedWith('another version', 4096),
     path: (ground) => join(directoryOf(ground), 'flockstep.json'),
     away: 'completes',
   },
   {
     name: 'the latest view',
-    isShown: true,
     mutations: { ...SEALED, oversized: oversized(MIB) },
     path: (ground) => join(directoryOf(ground), 'views', '1.json'),
     away: 'completes',
   },
   {
     name: 'a roster record of this run',
-    mutations: { ...SEALED, oversized: oversized(MIB) },
+    mutations: sealedWith('a directory', MIB),
     path: (ground) => onlyNameIn(join(directoryOf(ground), 'roster', RUN), ([first]) => first),
     away: 'completes',
   },
@@ -207,19 +217,19 @@ const KINDS: readonly Kind[] = [
   },
   {
     name: 'job.json',
-    mutations: { ...SEALED, oversized: oversized(MIB) },
+    mutations: sealedWith('a duplicate key', MIB),
     path: (ground) => join(epochOf(ground), 'job.json'),
     away: 'completes',
   },
   {
     name: 'the last ledger transaction',
-    mutations: { ...SEALED, oversized: oversized(8 * MIB) },
+    mutations: sealedWith('empty', 8 * MIB),
     path: (ground) => join(ledgerOf(ground), `${transactions(ground).at(-1)}.json`),
     away: 'completes',
   },
   {
     name: 'an earlier ledger transaction',
-    mutations: { ...SEALED, oversized: oversized(8 * MIB) },
+    mutations: sealedWith('a symbolic link', 8 * MIB),
     path: (ground) => join(ledgerOf(ground), '2.json'),
     away: null,
   },
@@ -285,16 +295,13 @@ const checkKind = async (t: TestContext, kind: Kind, template: Ground): Promise<
     const good = spoil(path, mutation);
     const words = jobWords(ground);
     const isStored = kind.name === 'a stored input';
-    const isHere = index > 0 && !isLong && kind.isShown !== true && !isStored;
     // One of them meets two masters; the code is the same on both. A single master reads no copy of an input.
-    const ends = isHere
-      ? [await masterHere(ground, words)]
-      : await allEnded(masters(t, ground, { ...words, size: index === 0 || isStored ? 2 : 1 }));
+    const ends = await mastersHere(t, ground, { ...words, size: index === 0 || isStored ? 2 : 1 });
     assertNamed(ends, path, name);
     if (index > 1) return;
     if (index === 0 || kind.away === null) putBack(path, good);
     else renameSync(path, join(ground.path, 'away'));
-    assertComplete(await master(t, ground, words).ended, ground.output, ITEMS);
+    assertComplete(await masterHere(t, ground, words), ground.output, ITEMS);
   };
   await Promise.all(mutations.map(check));
 };
@@ -327,7 +334,7 @@ test('a link planted under the name of a shard lock is refused, and its victim n
   );
   assert.equal(readFileSync(victim, 'utf8'), 'of somebody else\n');
   renameSync(path, join(ground.path, 'away'));
-  assertComplete(await master(t, ground, jobWords(ground)).ended, ground.output, ITEMS);
+  assertComplete(await masterHere(t, ground, jobWords(ground)), ground.output, ITEMS);
   assert.equal(readFileSync(victim, 'utf8'), 'of somebody else\n');
 });
 
@@ -338,7 +345,7 @@ test('an empty register of a dead master says nothing and is in nobody’s way',
     onlyNameIn(join(directoryOf(ground), 'registers'), ([first]) => first),
     0,
   );
-  assertComplete(await master(t, ground, jobWords(ground)).ended, ground.output, ITEMS);
+  assertComplete(await masterHere(t, ground, jobWords(ground)), ground.output, ITEMS);
 });
 
 /** A job whose only item has a committed and sealed, but no published result. */
@@ -350,7 +357,7 @@ const makeCommitting = async (t: TestContext): Promise<{ ground: Ground; sealed:
   // Too long for the ledger to hold.
   const command = ['sh', '-c', 'echo >>"$0"; seq 5000', join(ground.path, 'ran')];
   assertRefused(
-    await master(t, ground, { command }).ended,
+    await masterHere(t, ground, { command }),
     'E_DIRECTORY',
     results,
     /is not a directory/,
@@ -384,10 +391,7 @@ for (const where of ['sealed', 'published'] as const)
         writeFileSync(copied, whole);
         const good = spoil(copied, mutation);
         const words = { size: index === 0 ? 2 : 1, command: ['sh', '-c', 'cat "$1"', 'sh', '{}'] };
-        const ends =
-          index > 0 && !isLong
-            ? [await masterHere(copy, words)]
-            : await allEnded(masters(t, copy, words));
+        const ends = await mastersHere(t, copy, words);
         // A copy that is no whole result is replaced without a word.
         if (
           where === 'published' &&
@@ -399,7 +403,7 @@ for (const where of ['sealed', 'published'] as const)
         assertNamed(ends, copied, name);
         if (index > 1) return;
         putBack(copied, good);
-        assertComplete(await master(t, copy, { ...words, size: 1 }).ended, copy.output, 1);
+        assertComplete(await masterHere(t, copy, { ...words, size: 1 }), copy.output, 1);
         const result = join(copy.output, 'results', item.slice(0, 2), `${item}.json`);
         assert.deepEqual(readFileSync(result), whole, 'what was sealed is what is published');
       }),
