@@ -10,37 +10,44 @@ import assert from 'node:assert/strict';
 import { describe, test, type TestContext } from 'node:test';
 import { shimForSuite, shimMissing } from '../fault/shim.ts';
 import { isLong } from '../support/long.ts';
-import { publishedResults, type Started } from './targets/support.ts';
+import { publishedResults } from './targets/support.ts';
 import { allExitWith, WitnessedJob } from './witnessed-job.ts';
 import { waitUntil } from '../support/wait.ts';
+import { untilListed } from '../support/listed.ts';
 
 const SLEEPER = 1;
 const NAME = `first/${SLEEPER}`;
-/** Long enough for the others to end and for a second run to be under way. */
 const HANG_MS = 15_000;
 
 interface Sleep {
   readonly environment: Readonly<Record<string, string>>;
-  begin(sleeper: Started, job: WitnessedJob): void;
-  end(sleeper: Started): void;
+  /** Lets the sleeper go on from its first commands to the place where it is stopped. */
+  approach(job: WitnessedJob): Promise<void>;
 }
 
 async function sleepThrough(context: TestContext, sleep: Sleep, failFast: boolean): Promise<void> {
-  const job = new WitnessedJob(context, 120, 0.5);
-  const flags = ['--member-ttl', '3', ...(failFast ? ['--fail-fast'] : [])];
-  const first = job.startRun(3, { flags, environments: { [SLEEPER]: sleep.environment } });
+  const job = new WitnessedJob(context, 16);
+  const flags = failFast ? ['--fail-fast'] : [];
+  const first = job.startRun(2, { flags, environments: { [SLEEPER]: sleep.environment } });
   const sleeper = first[SLEEPER]!;
-  await job.untilBusy(NAME, 4);
-  sleep.begin(sleeper, job);
+  await Promise.all([job.untilBusy('first/0'), job.untilBusy(NAME)]);
+  await untilListed(job.output, job.directory);
+  await sleep.approach(job);
+  // A hanging master is stopped too, so that it cannot wake before the others have its leases.
+  process.kill(sleeper.pid, 'SIGSTOP');
   const survivors = first.toSpliced(SLEEPER, 1);
   if (failFast) await allExitWith(75, survivors);
-  const finishers = failFast ? job.startRun(3, { run: 'second', flags }) : survivors;
+  const finishers = failFast ? job.startRun(1, { run: 'second', flags }) : survivors;
+  // One item keeps the job open.
+  job.releaseAll({ except: job.starts('first/0')[0]!.item });
   await waitUntil(
     () => job.starts().some(({ master, token }) => master !== NAME && token > 1),
     'an item of the sleeper to be granted again',
   );
   const before = job.starts(NAME);
-  sleep.end(sleeper);
+  process.kill(sleeper.pid, 'SIGCONT');
+  await (failFast ? sleeper.ended : job.untilProved(3));
+  job.releaseAll();
   const woken = await sleeper.ended;
   await allExitWith(0, finishers);
   const after = job.starts(NAME).slice(before.length);
@@ -56,31 +63,40 @@ async function sleepThrough(context: TestContext, sleep: Sleep, failFast: boolea
   assert.equal(publishedResults(job.output).length, job.items);
 }
 
-for (const failFast of isLong ? [false, true] : [false])
-  test(`row 29: a master that was stopped does not use its leases when they were granted anew ${failFast ? 'to a second run' : 'to the others'}`, (context) =>
-    sleepThrough(
-      context,
-      {
-        environment: {},
-        begin: ({ pid }) => process.kill(pid, 'SIGSTOP'),
-        end: ({ pid }) => process.kill(pid, 'SIGCONT'),
-      },
-      failFast,
-    ));
-
-describe('inside a file call', { skip: shimMissing }, () => {
-  const shim = shimForSuite();
-
-  for (const failFast of isLong ? [false, true] : [true])
-    test(`a master that hung before a start does not start it when it wakes${failFast ? ', with --fail-fast' : ''}`, (context) =>
+describe('a sleeping master', { concurrency: 2 }, () => {
+  for (const failFast of isLong ? [false, true] : [false])
+    test(`row 29: a master that was stopped does not use its leases when they were granted anew ${failFast ? 'to a second run' : 'to the others'}`, (context) =>
       sleepThrough(
         context,
         {
-          environment: shim.environment,
-          begin: (_, { input }) => shim.set([`open delay ${HANG_MS} 1 ${input}/ main.js`]),
-          // The call returns by itself.
-          end: () => {},
+          environment: {},
+          approach: (job) => {
+            job.release(NAME);
+            return job.untilBusy(NAME, 4);
+          },
         },
         failFast,
       ));
+
+  describe('inside a file call', { skip: shimMissing, concurrency: 1 }, () => {
+    const shim = shimForSuite();
+
+    for (const failFast of isLong ? [false, true] : [true])
+      test(`a master that hung before a start does not start it when it wakes${failFast ? ', with --fail-fast' : ''}`, (context) =>
+        sleepThrough(
+          context,
+          {
+            environment: shim.environment,
+            approach: (job) => {
+              shim.set([`open delay ${HANG_MS} 1 ${job.input}/ main.js`]);
+              job.release(NAME);
+              return waitUntil(
+                () => shim.struck().some((line) => line.includes(job.input)),
+                'the call to hang',
+              );
+            },
+          },
+          failFast,
+        ));
+  });
 });

@@ -1,17 +1,18 @@
 /**
  * A job of real masters whose command appends to a log when it starts and ends. Tests read that log,
- * so they do not depend on what the masters report.
+ * so they do not depend on what the masters report. A command waits until the test releases its item.
  */
 import assert from 'node:assert/strict';
-import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { cliArgv, publishedResults, start } from './targets/support.ts';
 import type { Ended, Started } from './targets/support.ts';
-import { temporaryDirectory, linesIn } from '../support/fs.ts';
+import { temporaryDirectory, linesIn, sha256 } from '../support/fs.ts';
 import { waitUntil } from '../support/wait.ts';
 
-export const TTL_S = 4;
+const TTL_S = 12;
+const WORKERS = 2;
 
 interface LogLine {
   readonly master: string;
@@ -34,9 +35,8 @@ export class WitnessedJob {
   readonly output: string;
   readonly #log: string;
   readonly #context: TestContext;
-  readonly #commandS: number;
 
-  constructor(context: TestContext, items: number, commandS = 0.2) {
+  constructor(context: TestContext, items: number) {
     const scratch = temporaryDirectory(context);
     this.items = items;
     this.directory = join(scratch, 'dir');
@@ -44,7 +44,6 @@ export class WitnessedJob {
     this.output = join(scratch, 'out');
     this.#log = join(scratch, 'witness');
     this.#context = context;
-    this.#commandS = commandS;
     mkdirSync(this.input);
     for (let item = 0; item < items; item += 1)
       writeFileSync(join(this.input, `${item}`), `${item}\n`);
@@ -53,9 +52,10 @@ export class WitnessedJob {
   startMaster(name: string, flags: readonly string[], environment = {}): Started {
     const log = (event: string): string =>
       `echo "$MASTER $FLOCKSTEP_ITEM $FLOCKSTEP_TOKEN ${event}" >> "$1"`;
-    const script = `${log('start')}; sleep ${this.#commandS}; cat "$2"; ${log('end')}`;
+    const wait = 'while [ -e "$1" ] && [ ! -e "$1.$FLOCKSTEP_ITEM" ]; do sleep 0.2; done';
+    const script = `${log('start')}; ${wait}; cat "$2"; ${log('end')}`;
     const places = ['--dir', this.directory, '--input', this.input, '--output', this.output];
-    const limits = ['--create', '--workers', '2', '--member-ttl', `${TTL_S}`, '--json'];
+    const limits = ['--create', '--workers', `${WORKERS}`, '--member-ttl', `${TTL_S}`, '--json'];
     const command = ['--', 'sh', '-c', script, 'sh', this.#log, '{}'];
     const argv = cliArgv(['master', ...places, ...limits, ...flags, ...command]);
     return start(this.#context, argv, { ...environment, MASTER: name });
@@ -82,15 +82,27 @@ export class WitnessedJob {
     );
   }
 
-  untilBusy(name: string, starts = 3): Promise<void> {
+  /** Lets the commands end that this master has started so far. */
+  release(name: string): void {
+    for (const { item } of this.starts(name)) writeFileSync(`${this.#log}.${item}`, '');
+  }
+
+  releaseAll({ except = '' } = {}): void {
+    for (let index = 0; index < this.items; index += 1) {
+      const item = sha256(`${index}\n`);
+      if (item !== except) writeFileSync(`${this.#log}.${item}`, '');
+    }
+  }
+
+  untilBusy(name: string, starts = WORKERS): Promise<void> {
     return waitUntil(() => this.starts(name).length >= starts, `master ${name} to be busy`);
   }
 
-  /** Waits for a path below the coordination directory. */
-  untilFile(pattern: RegExp): Promise<void> {
-    const paths = (): string[] =>
-      readdirSync(this.directory, { recursive: true, encoding: 'utf8' });
-    return waitUntil(() => paths().some((path) => pattern.test(path)), `a file ${pattern}`);
+  untilProved(view: number): Promise<void> {
+    const epochs = join(this.directory, 'epochs');
+    const isProved = (epoch: string): boolean =>
+      existsSync(join(epochs, epoch, 'evidence', `${view}.0.json`));
+    return waitUntil(() => readdirSync(epochs).some(isProved), `the proof of view ${view}`);
   }
 
   /** Each item has one result, from a command that ran to its end, and its tokens only grow. */
