@@ -2,8 +2,9 @@
  * Masters that are a client each, by a mount of their own: they prove the lock, do items, wait, lose one of them
  * and end. Each mount counts what it is asked, so this is also what a job costs a file server (docs/performance.md).
  *
- * Counts are of requests, not of time; the rooms that are left are for a busy machine. The long form has the
- * default settings, renewals included, and gives the figures of that page.
+ * The short form bounds only what a busy machine cannot raise: the rate of an idle master, and the changes of
+ * names for an item. Reads grow with the duration of a job, so model/item-cost counts them in virtual time. The
+ * long form needs a quiet machine: it has the default settings, counts all requests and gives the figures of that page.
  */
 import assert from 'node:assert/strict';
 import {
@@ -28,22 +29,30 @@ import { isLong } from '../support/long.ts';
 import { waitUntil } from '../support/wait.ts';
 import { reportIn } from './cli-helpers.ts';
 import { signalEach } from '../support/processes.ts';
+import { untilListed } from '../support/listed.ts';
 
-const SIZES = isLong ? [3, 8, 16] : [3, 8];
-const TTL_S = isLong ? 30 : 8;
+const SIZES = isLong ? [3, 8, 16] : [8];
+const TTL_S = isLong ? 30 : 12;
 const RENEW_S = isLong ? 60 : 0;
 const BEAT_S = paceFor(1000 * TTL_S, false).beatMs / 1000;
-const ITEMS_EACH = isLong ? 500 : 20;
+const ITEMS_EACH = isLong ? 500 : 10;
 /** The end of a bag is not what an item costs. */
 const COUNTED_PART = 0.9;
-const WAIT_MS = isLong ? 600_000 : 60_000;
+const WAIT_MS = isLong ? 600_000 : 120_000;
 /** Masters whose commands run look ever less often. */
 const SETTLE_MS = isLong ? 30_000 : 4_000;
 const WINDOW_MS = isLong ? 600_000 : 4_000;
 
-/** Of an idle master in a heartbeat, and of an item: usual are 24, and 60 to 80 in so short a job; in the long form 40 and 25. */
+/** Requests of an idle master in a heartbeat: usual are 25 to 30, and 40 in the long form. */
 const IDLE_MAX = isLong ? 60 : 45;
-const ITEM_MAX = isLong ? 30 : 150;
+const NAME_CHANGES = ['CREATE', 'LINK', 'UNLINK', 'RENAME', 'MKDIR', 'RMDIR'];
+/**
+ * An item that shares no transaction needs three (claim, commit, completion), each created, linked and
+ * unlinked, and its result with a folder. Usual are 6.
+ */
+const NAME_CHANGES_MAX = 3 * 3 + 2;
+/** All requests of an item in the long form: usual are 25. */
+const ITEM_MAX = 30;
 /** Requests a second of an idle master that is not root, in the long form: usual are 7.4 to 8.8. */
 const OTHER_MAX = 9.5;
 /** From three masters to eight: what each asked of each other one would grow by 3.5. */
@@ -96,6 +105,8 @@ const startMaster = (context: TestContext, { root, mounts }: Ground, rank: numbe
     ...['master', '--create', '--json', '--size', `${mounts.length}`, '--rank', `${rank}`],
     ...['--workers', '1', '--member-ttl', `${TTL_S}`, '--renew-interval', `${RENEW_S}`],
     ...['--cluster-timeout', '60', '--run-id', 'clients'],
+    // Under fresh names, heartbeats would count as changes of names.
+    ...(isLong ? [] : ['--carrier', 'in-place']),
     ...['--input', join(point, 'in'), '--output', join(point, 'out')],
   ];
   const words = cliArgv([...options, '--', 'sh', '-c', COMMAND, 'sh', root, '{}']);
@@ -113,7 +124,7 @@ const countsOf = (mounts: readonly CountingMount[]): Map<string, number> => {
 /** Begins to count; the result says the requests since, for each of so many. */
 const counter = (
   mounts: readonly CountingMount[],
-): ((each: number) => { total: number; text: string }) => {
+): ((each: number) => { total: number; nameChanges: number; text: string }) => {
   const before = countsOf(mounts);
   return (each) => {
     const kinds = [...countsOf(mounts)].map(
@@ -123,7 +134,10 @@ const counter = (
     const told = kinds
       .filter(([, count]) => count >= 0.05)
       .map(([kind, count]) => `${kind} ${count.toFixed(1)}`);
-    return { total, text: `${total.toFixed(1)} (${told.join(', ')})` };
+    const nameChanges = kinds
+      .filter(([kind]) => NAME_CHANGES.includes(kind))
+      .reduce((sum, [, count]) => sum + count, 0);
+    return { total, nameChanges, text: `${total.toFixed(1)} (${told.join(', ')})` };
   };
 };
 
@@ -148,6 +162,7 @@ const story = async (context: TestContext, ground: Ground, size: number): Promis
     `a command of each of ${size} masters`,
     WAIT_MS,
   );
+  await untilListed(join(root, 'files/out'));
   await delay(SETTLE_MS);
   const [all, others] = [counter(mounts), counter(mounts.slice(1))];
   const fromMs = performance.now();
@@ -166,7 +181,8 @@ const story = async (context: TestContext, ground: Ground, size: number): Promis
     const items = counter(mounts);
     writeFileSync(join(root, 'go'), '');
     await waitUntil(() => begun(root).length > COUNTED_PART * quick, 'most items', WAIT_MS);
-    const { total, text } = items(begun(root).length - size);
+    const { total, nameChanges, text } = items(begun(root).length - size);
+    assert.ok(nameChanges >= 1 && nameChanges <= NAME_CHANGES_MAX, `an item: ${text}`);
     item = total;
     context.diagnostic(`${size} masters, an item: ${text}`);
     await waitUntil(() => begun(root).length > quick, `all items of ${size} masters`);
@@ -205,7 +221,7 @@ const costOf = async (context: TestContext, size: number): Promise<Cost> => {
 };
 
 test(
-  'eight clients prove the lock, work, lose a master and end; a master costs no more than among three',
+  'eight clients prove the lock, work, lose a master and end, with few requests',
   { skip: bindfsMissing },
   async (context) => {
     // At once, since both wait most of the time. Where one fails the other one still ends, and is cleared.
@@ -214,13 +230,12 @@ test(
       if (end.status === 'rejected') throw end.reason;
       return end.value;
     });
+    const told = JSON.stringify(costs);
+    for (const { idle } of costs) assert.ok(idle > 0 && idle < IDLE_MAX, `an idle master: ${told}`);
+    if (!isLong) return;
+    for (const { item } of costs) assert.ok(item < ITEM_MAX, `an item: ${told}`);
     const [three, eight] = costs;
     assert.ok(three !== undefined && eight !== undefined);
-    const told = JSON.stringify(costs);
-    for (const { idle, item } of costs) {
-      assert.ok(idle > 0 && idle < IDLE_MAX, `an idle master: ${told}`);
-      assert.ok(item > 0 && item < ITEM_MAX, `an item: ${told}`);
-    }
     assert.ok(
       eight.idle < IDLE_GROWTH_MAX * three.idle,
       `idle masters cost more among more: ${told}`,

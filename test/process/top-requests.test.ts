@@ -8,27 +8,34 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { amount } from '../support/long.ts';
+import type { Status } from '../../src/records/generated/status.ts';
+import { amount, isLong } from '../support/long.ts';
 import { begun, flockstep, makeGround, waitUntil } from './cli-helpers.ts';
 import { CLI } from '../support/processes.ts';
+import { command } from '../support/command.ts';
 
 const ITEMS = amount('FLOCKSTEP_TOP_ITEMS', 1_000, 100_000);
 const MASTERS = amount('FLOCKSTEP_TOP_MASTERS', 3, 16);
-const WATCHED_SECONDS = 20;
+const WATCHED_SECONDS = isLong ? 20 : 8;
 const REQUESTS_A_SECOND = 5;
 
 const TRACE = ['-f', '-y', '-qq', '-e', 'trace=%file,read,pread64,getdents64'];
 const isTraceable = spawnSync('strace', [...TRACE, '-o', '/dev/null', 'true']).status === 0;
 
-/** Names that were asked for, and all calls on them. */
-const callsIn = (log: string, dir: string): { requests: number; calls: number } => {
+/** Names that were asked for, how many of those were repeated looks at a register, and all calls. */
+const callsIn = (log: string, dir: string): { requests: number; polls: number; calls: number } => {
   const lines = readFileSync(log, 'utf8')
     .split('\n')
     .filter((line) => line.includes(dir));
   const named = lines.filter((line) =>
     /^\d+ +(open|stat|newfstatat|lstat|access|readlink)/.test(line),
   );
-  return { requests: named.length, calls: lines.length };
+  const registers = named.flatMap((line) => /registers\/[0-9a-f]{32}/.exec(line) ?? []);
+  return {
+    requests: named.length,
+    polls: registers.length - new Set(registers).size,
+    calls: lines.length,
+  };
 };
 
 /** Traces a command until it ends, or for so many seconds once it has said something. */
@@ -38,7 +45,8 @@ const trace = async (
   words: readonly string[],
 ): Promise<{
   atOnce: ReturnType<typeof callsIn>;
-  later: ReturnType<typeof callsIn>;
+  later: { requests: number; calls: number };
+  watchedSeconds: number;
   seconds: number;
 }> => {
   const log = join(path, 'trace');
@@ -59,6 +67,7 @@ const trace = async (
   assert.match(said, /"state":"running"/);
   return {
     atOnce,
+    watchedSeconds: (JSON.parse(said.slice(0, said.indexOf('\n'))) as Status).watchedSeconds,
     seconds: (performance.now() - fromMs) / 1000,
     later: { requests: requests - atOnce.requests, calls: calls - atOnce.calls },
   };
@@ -77,26 +86,24 @@ test(
     ]);
     const words = ['status', ground.output, '--json'];
     const isFull = async (): Promise<boolean> =>
-      (await flockstep(t, words).ended).stdout.includes(`"items":${ITEMS},`);
+      (await command(words)).stdout.includes(`"items":${ITEMS},`);
     const deadline = performance.now() + 400_000;
     while (!(await isFull())) {
       assert.ok(performance.now() < deadline && run.child.exitCode === null, run.words());
       await sleep(1_000);
     }
     await waitUntil(() => begun(ground) === MASTERS, 'a command of each master');
-    // A status that waits for a late heartbeat polls meanwhile, so the cheapest of three counts.
-    let once = (await trace(t, ground, words)).atOnce;
-    for (let tries = 1; tries < 3; tries += 1) {
-      const { atOnce } = await trace(t, ground, words);
-      if (atOnce.requests < once.requests) once = atOnce;
-    }
+    const { atOnce: once, watchedSeconds } = await trace(t, ground, words);
     const { later, seconds } = await trace(t, ground, [...words, '--follow']);
     const each = later.requests / seconds;
     t.diagnostic(
-      `${ITEMS} items, ${MASTERS} masters: status ${once.requests} requests (${once.calls} calls); ` +
+      `${ITEMS} items, ${MASTERS} masters: status ${once.requests} requests (${once.polls} polls in ${watchedSeconds} s, ${once.calls} calls); ` +
         `top ${each.toFixed(1)} requests a second (${(later.calls / seconds).toFixed(1)} calls)`,
     );
-    assert.ok(once.requests <= 40, 'status');
+    assert.ok(once.requests - once.polls <= 37, 'status');
+    // It polls until a heartbeat comes: root alone for a second, and then all masters.
+    const watched = watchedSeconds < 1 ? 1 : MASTERS;
+    assert.ok(once.polls <= watched * (12 + 8 * watchedSeconds), 'the polls of status');
     assert.ok(each > 0 && each <= REQUESTS_A_SECOND, 'top');
     run.child.kill('SIGTERM');
     ground.allow();
