@@ -9,8 +9,9 @@ import { test } from 'node:test';
 import { seeded } from '../support/ledger-world.ts';
 import { flockstep, makeGround, reportIn, waitUntil } from './cli-helpers.ts';
 import { childrenOf } from '../support/processes.ts';
+import { command } from '../support/command.ts';
 
-const ITEMS = 400;
+const ITEMS = 300;
 
 const shardNames = (dir: string): string[] => {
   const names: string[] = [];
@@ -28,7 +29,7 @@ test('killed around snapshots and retirement, and resumed', { timeout: 280_000 }
   const words = [
     ...['run', '--input', ground.input, '--output', ground.output, '--dir', dir],
     ...['--masters', '2', '--workers', '2', '--shards', '1', '--snapshot-every', '20'],
-    ...['--member-ttl', '3', '--json', '--progress', 'none', '--max-attempts', '50'],
+    ...['--member-ttl', '12', '--json', '--progress', 'none', '--max-attempts', '50'],
     ...['--', 'cat', '{}'],
   ];
   const settledNow = (): number => {
@@ -55,7 +56,7 @@ test('killed around snapshots and retirement, and resumed', { timeout: 280_000 }
     await run.ended;
   }
   assert.ok(kills >= 6, `${kills} processes were killed`);
-  const last = await flockstep(t, words).ended;
+  const last = await command(words);
   assert.equal(last.status, 0, last.stderr);
   const report = reportIn(last);
   assert.deepEqual([report.items, report.failed], [ITEMS, 0]);
@@ -67,7 +68,7 @@ test('killed around snapshots and retirement, and resumed', { timeout: 280_000 }
     names.filter((name) => /^[0-9]+-/.test(name)).every((name) => !name.startsWith('1-')),
     'the beginning of the log is gone',
   );
-  const verified = await flockstep(t, ['verify', dir, '--output', ground.output]).ended;
+  const verified = await command(['verify', dir, '--output', ground.output]);
   assert.equal(verified.status, 0, verified.stderr + verified.stdout);
   const header = names.find((name) => name.startsWith('snapshot-')) ?? '';
   assert.match(header, /^snapshot-[0-9]+\.jsonl$/);

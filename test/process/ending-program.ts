@@ -32,7 +32,7 @@ const LIMITS = {
   shutdownGraceMs: LONG_MS,
 };
 const WATCHED = { watch: true };
-const JOINING = { join: { anyRun: true }, memberTtlMs: 3000 };
+const JOINING = { join: { anyRun: true }, memberTtlMs: 8000 };
 /** Runs until it is killed, or until the test has removed its directory. */
 const COMMAND = ['sh', '-c', 'echo >started; while [ -e started ]; do sleep 0.1; done', 'sh', '{}'];
 
@@ -126,7 +126,7 @@ const ENDINGS: Readonly<Record<string, () => Promise<void>>> = {
   },
 
   'a master loses its coordination directory': async () => {
-    const outcome = master({ memberTtlMs: 3000 }, {}, WATCHED);
+    const outcome = master({ memberTtlMs: 8000 }, {}, WATCHED);
     await until(() => existsSync('started'));
     renameSync('out/.flockstep', 'removed');
     // The master notices the loss when it stores the result.

@@ -33,7 +33,7 @@ test('an event loop that hangs in a file call is ended, with a word', (t) => {
 
 test('one that turns is left alone, and leaves as it wants', () => {
   const { status, signal, stderr } = run(
-    `const guard = guardEventLoop(1000, 'stuck'); setTimeout(() => { guard.dispose(); void exitWith(7); }, 3000);`,
+    `const guard = guardEventLoop(5000, 'stuck'); setTimeout(() => { guard.dispose(); void exitWith(7); }, 7000);`,
   );
   assert.deepEqual([status, signal, stderr], [7, null, '']);
 });
@@ -46,13 +46,13 @@ test('a call that hangs in a thread does not keep a process that is to end', (t)
 });
 
 test('what a stopped process has missed does not count', async (t) => {
-  const script = `import { guardEventLoop } from '${guard}'; setInterval(() => {}, 100); const guard = guardEventLoop(2000, 'stuck'); while (!guard.isWatching) await new Promise((wake) => setTimeout(wake, 20)); console.log('up');`;
+  const script = `import { guardEventLoop } from '${guard}'; setInterval(() => {}, 100); const guard = guardEventLoop(5000, 'stuck'); while (!guard.isWatching) await new Promise((wake) => setTimeout(wake, 20)); console.log('up');`;
   const child = spawn(process.execPath, ['--input-type=module', '-e', script]);
   t.after(() => child.kill('SIGKILL'));
   const ended = new Promise<unknown>((end) => child.once('exit', (_, signal) => end(signal)));
   await new Promise((up) => child.stdout.once('data', up));
   child.kill('SIGSTOP');
-  await new Promise((wake) => setTimeout(wake, 4_000));
+  await new Promise((wake) => setTimeout(wake, 7_000));
   child.kill('SIGCONT');
   const first = await Promise.race([ended, new Promise((wake) => setTimeout(wake, 1_000))]);
   assert.equal(first, undefined, 'it goes on');

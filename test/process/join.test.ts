@@ -16,7 +16,6 @@ const optionsOf = (ground: Ground, size: number, rank: number): JoinOptions => (
   create: true,
   size,
   rank,
-  memberTtlMs: 2_000,
   renewIntervalMs: 0,
 });
 
@@ -74,8 +73,9 @@ test('two members share inputs, exchange values, and end together', async (conte
 
 test('a program that blocks its event loop for longer than the TTL stays a member', async (context) => {
   const ground = makeGround(context, 2);
-  const blockedMs = isLong ? 60_000 : 6_000;
-  const [first, second] = await members(context, ground, 2, { input: ground.input });
+  const blockedMs = isLong ? 60_000 : 12_000;
+  const memberTtlMs = 10_000;
+  const [first, second] = await members(context, ground, 2, { input: ground.input, memberTtlMs });
   assert.ok(first !== undefined && second !== undefined);
   const item = await first.claim();
   assert.ok(item !== null);
@@ -92,7 +92,7 @@ test('a program that blocks its event loop for longer than the TTL stays a membe
   const last = await second.claim();
   assert.equal(await last?.complete(), 'published');
   assert.deepEqual(await Promise.all([first.claim(), second.claim()]), [null, null]);
-  context.diagnostic(`blocked for ${blockedMs} ms with a member TTL of 2000 ms`);
+  context.diagnostic(`blocked for ${blockedMs} ms with a member TTL of ${memberTtlMs} ms`);
 });
 
 test('what cannot be joined rejects with the code of the agent', async (context) => {

@@ -21,18 +21,19 @@ import {
   type Running,
   begun,
 } from './cli-helpers.ts';
+import { command } from '../support/command.ts';
 
 const directoryOf = ({ path }: Ground): string => join(path, 'dir');
 
-const run = (t: TestContext, ground: Ground, command: string, masters = 1): Running =>
+/** With so long a TTL, a master learns of a released lease only when it completes the item. */
+const run = (t: TestContext, ground: Ground, program: string, masters = 1): Running =>
   flockstep(t, [
     ...['run', '--input', ground.input, '--output', ground.output, '--dir', directoryOf(ground)],
-    ...['--masters', String(masters), '--workers', '1', '--member-ttl', '3', '--json'],
-    ...['--timeout', '300', '--progress', 'none', '--', command, '{}'],
+    ...['--masters', String(masters), '--workers', '1', '--member-ttl', '3600', '--json'],
+    ...['--timeout', '300', '--progress', 'none', '--', program, '{}'],
   ]);
 
-const leases = (t: TestContext, ...words: readonly string[]): Promise<Ended> =>
-  flockstep(t, ['leases', ...words]).ended;
+const leases = (...words: readonly string[]): Promise<Ended> => command(['leases', ...words]);
 
 const recordIn = (ended: Ended): Leases => {
   const record: unknown = JSON.parse(ended.stdout);
@@ -40,12 +41,11 @@ const recordIn = (ended: Ended): Leases => {
   return record;
 };
 
-/** Kills every master of a run, and the run. */
+/** Kills every master of a run, which then ends. */
 const killAll = async (running: Running, masters: number): Promise<void> => {
   const { child } = running;
   const pids = Array.from({ length: masters }, (_, rank) => masterOf(child, rank) ?? child.pid);
   for (const pid of pids) process.kill(pid ?? 0, 'SIGKILL');
-  if (child.exitCode === null && child.signalCode === null) child.kill('SIGKILL');
   await running.ended;
 };
 
@@ -55,7 +55,7 @@ test('a lease of a running job: taken back, run again, the old completion refuse
   const running = run(t, ground, ground.patient, 2);
   await waitUntil(() => begun(ground) === 2, 'both items to run');
   const listed = await askUntil(
-    async () => recordIn(await leases(t, 'list', dir, '--json')),
+    async () => recordIn(await leases('list', dir, '--json')),
     (record) => record.leases.every(({ lifecycle }) => lifecycle !== 'qualifying'),
   );
   assert.deepEqual([listed.exitCode, listed.leasesCount, listed.dryRun], [0, 2, true]);
@@ -67,20 +67,18 @@ test('a lease of a running job: taken back, run again, the old completion refuse
   }
   const [target] = listed.leases.filter(({ master }) => master?.rank === 1);
   assert.ok(target !== undefined);
-  const one = recordIn(await leases(t, 'list', dir, '--json', '--master', '1'));
+  const one = recordIn(await leases('list', dir, '--json', '--master', '1'));
   assert.deepEqual(one.leases, [target]);
-  const dry = await leases(t, 'release', dir, target.name ?? '');
+  const dry = await flockstep(t, ['leases', 'release', dir, target.name ?? '']).ended;
   assert.equal(dry.status, 0, dry.stderr);
   assert.match(dry.stdout, /1 lease to release; give --yes/);
-  const unchanged = recordIn(await leases(t, 'list', dir, '--json'));
+  const unchanged = recordIn(await leases('list', dir, '--json'));
   assert.deepEqual(unchanged.leases, listed.leases, 'and nothing was changed');
-  const done = recordIn(
-    await leases(t, 'release', dir, target.item.slice(0, 8), '--yes', '--json'),
-  );
+  const done = recordIn(await leases('release', dir, target.item.slice(0, 8), '--yes', '--json'));
   assert.deepEqual([done.exitCode, done.leases[0]?.outcome], [0, 'released']);
-  const left = await leases(t, 'list', dir, target.item, '--json');
+  const left = await leases('list', dir, target.item, '--json');
   assert.deepEqual([left.status, recordIn(left).leasesCount], [1, 0]);
-  const again = await leases(t, 'release', dir, target.item, '--yes');
+  const again = await leases('release', dir, target.item, '--yes');
   assert.equal(again.status, 1);
   golden(t, again.stderr);
   ground.allow();
@@ -94,7 +92,7 @@ test('a lease of a running job: taken back, run again, the old completion refuse
   assert.equal(results.filter((name) => String(name).endsWith('.json')).length, 2);
   const refused = report.staleRefused;
   assert.equal(refused, 1, 'the old completion is refused and counted');
-  const verified = await flockstep(t, ['verify', dir, '--output', ground.output]).ended;
+  const verified = await command(['verify', dir, '--output', ground.output]);
   assert.equal(verified.status, 0, verified.stdout + verified.stderr);
 });
 
@@ -117,15 +115,19 @@ test('leases of a dead job: listed, decided ones kept, the others given back unc
   const dir = directoryOf(ground);
   const running = run(t, ground, ground.patient, 2);
   await waitUntil(() => begun(ground) === 2, 'both items to run');
+  await askUntil(
+    async () => recordIn(await leases('list', dir, '--json')),
+    (record) => record.leases.every(({ lifecycle }) => lifecycle === 'running'),
+  );
   await killAll(running, 2);
-  const listed = recordIn(await leases(t, 'list', dir, '--json'));
+  const listed = recordIn(await leases('list', dir, '--json'));
   assert.equal(listed.leasesCount, 2);
   assert.ok(
     listed.leases.every(({ alive, lifecycle }) => alive === false && lifecycle === 'running'),
     'what their registers say is no sign of life',
   );
-  assert.match((await leases(t, 'list', dir)).stdout, /by master 0 \(.*, no sign of life\)/);
-  const table = await flockstep(t, ['results', ground.output, '--dir', dir, '--all']).ended;
+  assert.match((await leases('list', dir)).stdout, /by master 0 \(.*, no sign of life\)/);
+  const table = await command(['results', ground.output, '--dir', dir, '--all']);
   assert.match(table.stdout, /waiting/);
   assert.doesNotMatch(table.stdout, /running/, 'nobody runs them any more');
   // One of the dead had decided, and linked that as its last word.
@@ -148,15 +150,15 @@ test('leases of a dead job: listed, decided ones kept, the others given back unc
     join(place.path, `../${next.number}.json`),
     sealRecord(next as Parameters<typeof sealRecord>[0]),
   );
-  const named = await leases(t, 'release', dir, item, '--yes');
+  const named = await leases('release', dir, item, '--yes');
   assert.equal(named.status, 1);
   golden(t, named.stderr);
-  const all = await leases(t, 'release', dir, '--all', '--yes', '--json');
+  const all = await leases('release', dir, '--all', '--yes', '--json');
   assert.equal(all.status, 1);
   const outcomes = new Map(recordIn(all).leases.map((lease) => [lease.item, lease.outcome]));
   assert.equal(outcomes.get(item), 'decided');
   assert.equal([...outcomes.values()].filter((outcome) => outcome === 'released').length, 1);
-  const after = recordIn(await leases(t, 'list', dir, '--json'));
+  const after = recordIn(await leases('list', dir, '--json'));
   assert.deepEqual(
     after.leases.map(({ phase }) => phase),
     ['committing'],
@@ -191,7 +193,7 @@ test('bad words and bad directories', async (t) => {
     [['release', dir, '--all', '--yes'], 0],
   ];
   for (const [words, status] of table) {
-    const ended = await leases(t, ...words);
+    const ended = await leases(...words);
     assert.equal(ended.status, status, `${words.join(' ')}: ${ended.stderr}`);
     const told = ended.status === 0 ? ended.stdout : ended.stderr;
     golden(t, told);
@@ -200,7 +202,7 @@ test('bad words and bad directories', async (t) => {
   assert.deepEqual(readdirSync(empty), [], 'nothing was made of what is not ours');
   const [damaged] = lastTransactions(dir);
   truncateSync(damaged?.path ?? '', 20);
-  const named = await leases(t, 'list', dir);
+  const named = await leases('list', dir);
   assert.equal(named.status, 69);
   assert.match(named.stderr, /ledger transaction.*E_RECORD/);
 });

@@ -20,23 +20,25 @@ import {
   type Ground,
   begun,
 } from './cli-helpers.ts';
+import { command } from '../support/command.ts';
+import { statusWaitMs } from '../support/observer-wait.ts';
 
 const asUser = resolve(import.meta.dirname, '../support/as-user.js');
 const NOBODY = '65534';
 
-const statusOf = async (t: TestContext, dir: string): Promise<Status> => {
-  const ended = await flockstep(t, ['status', dir, '--json']).ended;
+const statusOf = async (dir: string): Promise<Status> => {
+  const ended = await command(['status', dir, '--json']);
   const record: unknown = JSON.parse(ended.stdout);
   assert.ok(isStatus(record), ended.stdout);
   assert.equal(ended.status, record.exitCode);
   return record;
 };
 
-const run = (t: TestContext, { path, input, output }: Ground, command: string) =>
+const run = (t: TestContext, { path, input, output }: Ground, program: string) =>
   flockstep(t, [
     ...['run', '--input', input, '--output', output, '--dir', join(path, 'dir')],
-    ...['--masters', '2', '--workers', '1', '--member-ttl', '3', '--run-id', 'night'],
-    ...['--timeout', '300', '--progress', 'none', '--', command, '{}'],
+    ...['--masters', '2', '--workers', '1', '--run-id', 'night'],
+    ...['--timeout', '300', '--progress', 'none', '--', program, '{}'],
   ]);
 
 test('a job that runs, that is killed, and that ended by a failure', async (t) => {
@@ -46,7 +48,7 @@ test('a job that runs, that is killed, and that ended by a failure', async (t) =
   await waitUntil(() => begun(ground) === 2, 'two items to run');
   await untilListed(ground.output, dir);
   const live = await askUntil(
-    () => statusOf(t, dir),
+    () => statusOf(dir),
     ({ masters, items, incomplete }) =>
       incomplete !== true &&
       items?.items === 3 &&
@@ -86,7 +88,7 @@ test('a job that runs, that is killed, and that ended by a failure', async (t) =
 
   for (const rank of [0, 1]) process.kill(masterOf(running.child, rank) ?? 0, 'SIGKILL');
   await running.ended;
-  const dead = await statusOf(t, dir);
+  const dead = await statusOf(dir);
   assert.deepEqual([dead.state, dead.exitCode], ['resumable', 1]);
   assert.deepEqual(
     dead.masters.map(({ alive, lifecycle }) => [alive, lifecycle]),
@@ -100,12 +102,8 @@ test('a job that runs, that is killed, and that ended by a failure', async (t) =
     dead.masters.every(({ silentSeconds = 0 }) => silentSeconds >= 3),
     'no sign was seen for as long as one may take',
   );
-  const again = await statusOf(t, dir);
-  assert.deepEqual(
-    [again.state, again.watchedSeconds < 0.5],
-    ['resumable', true],
-    'told by the age',
-  );
+  const again = await statusOf(dir);
+  assert.deepEqual([again.state, await statusWaitMs(dir)], ['resumable', 0], 'told by the age');
 
   mkdirSync(join(dir, 'aborts'), { recursive: true });
   const abort = {
@@ -114,20 +112,20 @@ test('a job that runs, that is killed, and that ended by a failure', async (t) =
     ...{ failedGeneration: '4', code: 'E_CONTROL', text: 'the lock \u001b[31mfailed' },
   };
   writeFileSync(join(dir, 'aborts', '1.json'), sealRecord(abort));
-  const failed = await flockstep(t, ['status', dir]).ended;
+  const failed = await command(['status', dir]);
   assert.equal(failed.status, 1);
   assert.match(failed.stdout, /ended {2}by master 1, E_CONTROL: the lock \?\[31mfailed\n/);
-  assert.equal((await statusOf(t, dir)).state, 'failed');
+  assert.equal((await statusOf(dir)).state, 'failed');
 });
 
 test('a finished job still tells its newest failures, and how long ago they were', async (t) => {
   const ground = makeGround(t, 12);
-  const command = 'case $1 in *10.txt) exit 0; esac; echo "no luck with $1" >&2; exit 3';
-  await flockstep(t, [
+  const script = 'case $1 in *10.txt) exit 0; esac; echo "no luck with $1" >&2; exit 3';
+  await command([
     ...['run', '--input', ground.input, '--output', ground.output, '--max-attempts', '1'],
-    ...['--progress', 'none', '--', 'sh', '-c', command, 'sh', '{}'],
-  ]).ended;
-  const { state, items, failures = [] } = await statusOf(t, ground.output);
+    ...['--progress', 'none', '--', 'sh', '-c', script, 'sh', '{}'],
+  ]);
+  const { state, items, failures = [] } = await statusOf(ground.output);
   assert.deepEqual([state, items.done, items.failed, failures.length], ['done', 1, 11, 10]);
   const ages = failures.map(({ secondsAgo }) => secondsAgo);
   assert.deepEqual(
@@ -138,7 +136,7 @@ test('a finished job still tells its newest failures, and how long ago they were
   const [first] = failures;
   assert.deepEqual([first?.reason, first?.host], ['exit status 3', hostname()]);
   assert.match(first?.lastLine ?? '', /^no luck with /);
-  const words = (await flockstep(t, ['status', ground.output]).ended).stdout;
+  const words = (await command(['status', ground.output])).stdout;
   assert.match(words, /\n {2}failed item .*\n {2}\d+\.txt .* exit status 3: no luck with /);
 
   const follower = await JobFollower.open(join(ground.output, '.flockstep'));
@@ -152,7 +150,7 @@ test('a job that is done, and directories that hold none', async (t) => {
   const ground = makeGround(t, 2);
   const ended = await run(t, ground, 'true').ended;
   assert.equal(ended.status, 0, ended.stderr);
-  const done = await statusOf(t, join(ground.path, 'dir'));
+  const done = await statusOf(join(ground.path, 'dir'));
   assert.deepEqual([done.state, done.exitCode, done.items.done], ['done', 0, 2]);
   assert.ok(done.masters.every(({ alive, lifecycle }) => !alive && lifecycle === 'left'));
   if (process.getuid?.() === 0) {
@@ -163,12 +161,12 @@ test('a job that is done, and directories that hold none', async (t) => {
     assert.equal(status, 69);
     assert.ok(stderr.includes(`permission denied: this user may not look into ${ground.output}.`));
   }
-  const empty = await flockstep(t, ['status', ground.input]).ended;
+  const empty = await command(['status', ground.input]);
   assert.equal(empty.status, 69);
   assert.equal(empty.stderr.trimEnd().split('\n').length, 1);
-  const none = await flockstep(t, ['status', join(ground.path, 'nowhere')]).ended;
+  const none = await command(['status', join(ground.path, 'nowhere')]);
   assert.equal(none.status, 69);
-  const nothing = await flockstep(t, ['status'], { cwd: ground.input }).ended;
+  const nothing = await command(['status'], { cwd: ground.input });
   assert.deepEqual([nothing.status, nothing.stdout], [69, '']);
   golden(t, nothing.stderr);
 });

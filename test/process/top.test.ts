@@ -6,6 +6,7 @@ import { test, type TestContext } from 'node:test';
 import { hasTmux, openTerminal, type Terminal } from '../support/tmux.ts';
 import { flockstep, makeGround, masterOf, waitUntil, type Ground } from './cli-helpers.ts';
 import { childrenOf, isRunning, CLI } from '../support/processes.ts';
+import { command } from '../support/command.ts';
 
 const skip = !hasTmux && 'there is no tmux here';
 
@@ -31,7 +32,7 @@ const makeJob = (t: TestContext): Ground => {
 const run = (t: TestContext, { path, input, output }: Ground, id: string) =>
   flockstep(t, [
     ...['run', '--input', input, '--output', output, '--masters', '2', '--workers', '2'],
-    ...['--run-id', id, '--max-attempts', '1', '--member-ttl', '3', '--progress', 'none'],
+    ...['--run-id', id, '--max-attempts', '1', '--progress', 'none'],
     ...['--', 'sh', join(path, 'mixed.sh'), '{}'],
   ]);
 
@@ -52,7 +53,7 @@ test('a job at three sizes, its keys, its end and the next run', { skip }, async
   const terminals = SIZES.map((size) => openTerminal(t, { ...size, cwd: ground.path }));
   for (const terminal of terminals) top(terminal);
   for (const [index, terminal] of terminals.entries()) {
-    const text = await terminal.until(/exit status 3/);
+    const text = await terminal.until(/1 of 4 items, 1 failed.* 3\/4 +0 +1 .*exit status 3/s);
     const { rows, columns } = SIZES[index] ?? SIZES[0];
     const lines = text.split('\n').slice(0, rows);
     assert.match(lines[0] ?? '', /^flockstep: run first: running/);
@@ -132,8 +133,7 @@ test(
   { skip },
   async (t) => {
     const ground = makeGround(t, 1);
-    await flockstep(t, ['run', '--input', ground.input, '--output', ground.output, '--', 'true'])
-      .ended;
+    await command(['run', '--input', ground.input, '--output', ground.output, '--', 'true']);
     const piped = await flockstep(t, ['top', ground.output]).ended;
     assert.deepEqual([piped.status, piped.stderr.includes('this is the state once')], [0, true]);
     assert.match(piped.stdout, /done, nothing is left\n {2}items {2}1 done/);
@@ -148,7 +148,7 @@ test(
     await terminal.until(/^q quit/m);
     // eslint-disable-next-line no-control-regex
     assert.doesNotMatch(terminal.screen(true), /\u001b\[[0-9;]*m/, 'no colours');
-    const none = await flockstep(t, ['top', ground.input]).ended;
+    const none = await command(['top', ground.input]);
     assert.equal(none.status, 69);
   },
 );
