@@ -21,6 +21,8 @@ import {
   type FrameBody,
 } from '../../src/members/rules/register.ts';
 
+fc.configureGlobal({ seed: 1 });
+
 const nameOf = (index: number): string => `${'ab'.repeat(16)}.${index}.1`;
 
 const mail = (

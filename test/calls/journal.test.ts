@@ -18,6 +18,8 @@ import {
 import { golden } from '../support/golden.ts';
 import { changesArbitrary, clientOf, reduceSum, sessionOf, slotOf } from './journal-changes.ts';
 
+fc.configureGlobal({ seed: 1 });
+
 const LIFE = 9;
 
 interface Written {

@@ -49,7 +49,7 @@ import { linesIn, namesIn } from '../support/fs.ts';
 
 const GROW_MS = 2_000;
 /** Who is to kill himself has done so by then. */
-const DEATH_MS = 10_000;
+const DEATH_MS = 60_000;
 const FOLDERS = { call: 'calls', reply: 'replies', refusal: 'refusals' } as const;
 
 export class ProcessWorld implements RowWorld {

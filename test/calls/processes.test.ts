@@ -5,6 +5,7 @@ import { ProcessWorld } from './process-world.ts';
 import { ProcessRequesterWorld } from './requester-world-processes.ts';
 import { rows as requesterRows } from './rows/cli.ts';
 import { replierRows } from './rows/index.ts';
+import { isLong } from '../support/long.ts';
 
 /** Most of the time of a row is waiting for a sync of the disk or for a process to begin. */
 const AT_ONCE = 3;
@@ -12,9 +13,41 @@ const AT_ONCE = 3;
 /** Rows in which files of the replier fail. */
 const OVER_BROKEN_FILES: ReadonlySet<string> = new Set(['FIL-NOSPACE']);
 
+/**
+ * The short form has the rows in which real files, a real kill or the wall clock matter, and one
+ * ordinary row of each other group. All rows run over the simulated directory (folder.test.ts).
+ */
+const SHORT: ReadonlySet<string> = new Set([
+  'ENV-AUTH',
+  'EID-RESTART',
+  'CSS-ATOMIC',
+  'SEQ-NEXT',
+  'WRP-SLOT',
+  'RTY-OK',
+  'INP-SAME',
+  'FLS-WRONG-FILE',
+  'LIM-REQ',
+  'RSZ-ACK',
+  'LSE-CLOCK',
+  'DST-SESSION',
+  'RST-RETRY',
+  'RST-DEAD',
+  'RST-CORRUPT',
+  'FIL-TORN',
+  'FIL-NAMES',
+  'FIL-RETURN',
+  'FIL-LISTING',
+  'FIL-REPLY-LOST',
+  'FIL-REPLY-NAME',
+  'FIL-NOSPACE',
+  'CLI-TIMEOUT',
+  'CLI-RESTART',
+]);
+const isTried = ({ name }: { readonly name: string }): boolean => isLong || SHORT.has(name);
+
 describe('rows of the replier', { concurrency: AT_ONCE }, () => {
   const shim = shimMissing === false ? shimForSuite() : null;
-  for (const row of replierRows) {
+  for (const row of replierRows.filter(isTried)) {
     const isOverBrokenFiles = OVER_BROKEN_FILES.has(row.name);
     const skip = row.notAt?.processes ?? (isOverBrokenFiles && shimMissing);
     it(`${row.name} (processes)`, { skip }, async () => {
@@ -30,7 +63,7 @@ describe('rows of the replier', { concurrency: AT_ONCE }, () => {
 
 describe('rows of the requester', { concurrency: AT_ONCE }, () => {
   const counts = new Map<string, number>();
-  for (const row of requesterRows) {
+  for (const row of requesterRows.filter(isTried)) {
     const count = (counts.get(row.name) ?? 0) + 1;
     counts.set(row.name, count);
     it(`${row.name} (processes)${count === 1 ? '' : ` ${count}`}`, async () => {

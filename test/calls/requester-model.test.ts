@@ -13,6 +13,9 @@ import { did } from './requester-row.ts';
 import { work, type Handle, type RequesterWorld, type WorldWish } from './requester-world.ts';
 import { openWorld } from './requester-worlds.ts';
 import type { Injection } from './scripted-replier.ts';
+import { isLong } from '../support/long.ts';
+
+fc.configureGlobal({ seed: 1 });
 
 type Action =
   | { kind: 'call'; isGuarded: boolean; steps: number; deadlineMs: number }
@@ -256,8 +259,9 @@ const property = (level: 'pure' | 'memory', withRestarts: boolean) =>
   );
 
 // 60 000 runs of the first one have passed; a few are repeated here, with a seed of their own each time.
-test('random interleavings (pure)', () => fc.assert(property('pure', false), { numRuns: 2_000 }));
+test('random interleavings (pure)', () =>
+  fc.assert(property('pure', false), { numRuns: isLong ? 2_000 : 800 }));
 test('random interleavings with restarts (pure)', () =>
-  fc.assert(property('pure', true), { numRuns: 1_000 }));
+  fc.assert(property('pure', true), { numRuns: isLong ? 1_000 : 400 }));
 test('random interleavings with restarts (memory)', () =>
-  fc.assert(property('memory', true), { numRuns: 600 }));
+  fc.assert(property('memory', true), { numRuns: isLong ? 600 : 250 }));

@@ -191,6 +191,5 @@ export interface Row {
   run(world: RowWorld): Promise<void>;
 }
 
-/** Whether a row repeats itself as often as its statement says. The slower levels do a part. */
-export const isFullSize = ({ level }: RowWorld): boolean =>
-  level === 'pure' || (level === 'folder' && isLong);
+/** Whether a row repeats itself as often as its statement says. Otherwise it does a part. */
+export const isFullSize = ({ level }: RowWorld): boolean => isLong && level !== 'processes';

@@ -3,7 +3,7 @@
  * when a server's answer is lost and the repetition meets what the first one did.
  *
  * Whichever it is, nothing is executed twice, no slot stays taken and every call is answered. The short
- * form strikes every fifth call of each kind in one session, in five sessions, so that each call is
+ * form strikes every third call of each kind in one session, in three sessions, so that each call is
  * struck; with FLOCKSTEP_TEST_LONG=1 each call has a session of its own, with each way to report it.
  */
 import assert from 'node:assert/strict';
@@ -18,7 +18,7 @@ const LONG_MS = 1_800_000;
 const LIMIT = { timeout: LONG_MS };
 const ANSWERS = 16;
 /** Sessions of the short form for one place. */
-const PERIOD = 5;
+const PERIOD = 3;
 /** After so many that were not met in a row there are no more of them. */
 const MISSES_MAX = 6;
 

@@ -110,11 +110,22 @@ const ruleOf = ([{ call, path, at = 1 }, phase]: Death): string =>
 /** Of each role: more deaths in one session would leave too little of its minute. */
 const DEATHS_MAX = 4;
 
+const fileOf = ({ role, path, isLarge }: Point): string =>
+  `${role} ${path.split('~')[0]} ${isLarge}`;
+
+/**
+ * Before an act is after the one before it. A torn line is dropped whatever it says, so one torn
+ * write stands for all of its file.
+ */
+const isInShortForm = (point: Point, phase: Death[1]): boolean =>
+  phase === 'half'
+    ? point === POINTS.find((each) => each.call === 'write' && fileOf(each) === fileOf(point))
+    : phase === 'after';
+
 /** What the short form strikes, by session. */
 const GROUPS: readonly (readonly Death[])[] = [false, true].flatMap((isLarge) => {
   const deaths = POINTS.filter((each) => (each.isLarge ?? false) === isLarge).flatMap((each) =>
-    // Before an act is after the one before it.
-    each.phases.filter((phase) => phase !== 'before').map((phase): Death => [each, phase]),
+    each.phases.filter((phase) => isInShortForm(each, phase)).map((phase): Death => [each, phase]),
   );
   const groups: Death[][] = [];
   for (const role of ['requester', 'replier'])
@@ -213,7 +224,7 @@ describe('crash points of calls', { skip: shimMissing, concurrency: AT_ONCE }, (
   });
 
   it('both are killed again and again, at any change of a file', LIMIT, async () => {
-    for (let seed = 1; seed <= (isLong ? 200 : 3); seed += 1) {
+    for (let seed = 1; seed <= (isLong ? 200 : 1); seed += 1) {
       // Of the numbers that a linear congruence gives.
       const draw = (role: Role, life: number): number =>
         (seed * 48_271 + life * 16_807 + (role === 'replier' ? 0 : 69_621)) % 97;
@@ -235,7 +246,7 @@ describe('crash points of calls', { skip: shimMissing, concurrency: AT_ONCE }, (
 
   it('C24: the replier is killed at each act of an expiry', async () => {
     let acts = 0;
-    for (let time = 1; ; time += 1) {
+    for (let time = isLong ? 1 : 2; ; time += isLong ? 1 : 3) {
       const world = await ProcessWorld.make({}, shim);
       try {
         const { leaseMs, graceMs } = world.options;

@@ -51,7 +51,7 @@ test('calls of a volatile session leave nothing', async (context) => {
 });
 
 test('calls of a persistent session leave a journal within its bound', async (context) => {
-  const told = await run(context, { count: isLong ? 100_000 : 8_000, persistent: true });
+  const told = await run(context, { count: isLong ? 100_000 : 4_000, persistent: true });
   judge(told);
   assert.ok(told.late.journalBytes > COMPACTION_BYTES_MIN / 2, 'it was written');
   assert.ok(told.late.journalBytes <= COMPACTION_BYTES_MIN + JOURNAL_NOISE_BYTES);

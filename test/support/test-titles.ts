@@ -57,12 +57,13 @@ process.stdout.write(JSON.stringify(all), () => process.exit(0));
 
 const OUTPUT_BYTES_MAX = 16 * 1024 * 1024;
 
-/** Of compiled test files, by their paths. */
+/** Of compiled test files, by their paths, in the long form. */
 export const titlesIn = (files: readonly string[]): readonly TestTitle[] => {
   if (files.length === 0) return [];
   const words = ['--import', dataUrl(REGISTER), '--input-type=module', '--eval', COLLECT];
   const text = execFileSync(process.execPath, [...words, '--', ...files], {
     encoding: 'utf8',
+    env: { ...process.env, FLOCKSTEP_TEST_LONG: '1' },
     maxBuffer: OUTPUT_BYTES_MAX,
   });
   return JSON.parse(text) as TestTitle[];

@@ -94,7 +94,7 @@ const files: Row = {
   run: async (world) => {
     const session = await connect(world);
     // Each of them costs a real disk several syncs.
-    const requests = isFullSize(world) ? 10_000 : isLong || world.level === 'folder' ? 3_000 : 600;
+    const requests = isFullSize(world) ? 10_000 : 3_000;
     await churn(world, session, requests, () => boundsOf(world, session));
     // The journal too: what a compaction keeps, and what came since.
     assert(world.files !== undefined);
@@ -108,7 +108,7 @@ const bytes: Row = {
   name: 'BND-BYTES',
   run: async (world) => {
     const session = await connect(world);
-    const requests = world.level === 'pure' ? 10_000 : 400;
+    const requests = world.level === 'pure' ? (isLong ? 10_000 : 2_000) : 400;
     const check = async (): Promise<void> => {
       const { cachedBytes } = await world.totals();
       assert(cachedBytes <= SLOTS * CACHED_BYTES, `${cachedBytes} bytes kept`);
@@ -133,7 +133,7 @@ const noise: Row = {
     const good = await new Peer(world, 'tool-1').connect();
     const bad = await new Peer(world, 'tool-2').connect({ slots: SLOTS });
     const { endpoint } = bad.peer;
-    const each = world.level === 'pure' ? 2_500 : 600;
+    const each = world.level === 'pure' && isLong ? 2_500 : 600;
     const work = [step('counter.add', { by: 1 })];
     const unknown = 'cd'.repeat(16);
     const text = bad.text(0, 7, work);

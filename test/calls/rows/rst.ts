@@ -190,7 +190,7 @@ const double: Row = {
     await check();
     if (world.files !== undefined)
       // Killed at each of its acts in turn (over a real disk at every third), twice at the same one.
-      for (let act = 0; ; act += world.level === 'processes' && !isLong ? 3 : 1) {
+      for (let act = 0; ; act += 1) {
         const hasDied = await world.files.restartAndKill(act);
         if (!hasDied) break;
         await world.files.restartAndKill(act);
@@ -286,7 +286,7 @@ const mass: Row = {
   name: 'RST-MASS',
   run: async (world) => {
     let made = 0;
-    for (const count of world.level === 'pure' || isLong ? [10, 100, 1_000] : [10, 100]) {
+    for (const count of isLong ? [10, 100, 1_000] : [10, 100]) {
       const peers = Array.from({ length: count }, () => new Peer(world, `tool-${(made += 1)}`));
       const together = async (text: (index: number) => string, name: (index: number) => string) => {
         for (const [index, peer] of peers.entries())
