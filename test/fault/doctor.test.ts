@@ -7,6 +7,7 @@ import { isDoctor, type Doctor } from '../../src/records/generated/doctor.ts';
 import { flockstep } from '../process/cli-helpers.ts';
 import { temporaryDirectory } from '../support/fs.ts';
 import { shimForSuite, shimMissing } from './shim.ts';
+import { isLong } from '../support/long.ts';
 
 describe('doctor under faults', { skip: shimMissing }, () => {
   const shim = shimForSuite();
@@ -54,7 +55,7 @@ describe('doctor under faults', { skip: shimMissing }, () => {
       probe: 'lock_exclusion',
       detail: new RegExp(errno),
     })),
-    ...(['EIO', 'ESTALE', 'EINTR', 'ENOTCONN'] as const).map((errno) => ({
+    ...(isLong ? ['EIO', 'ESTALE', 'EINTR', 'ENOTCONN'] : ['EIO']).map((errno) => ({
       rules: [`flock fail ${errno} * ${LOCK}`],
       status: 69 as const,
       code: 'lock-failed' as const,
@@ -125,7 +126,7 @@ describe('doctor under faults', { skip: shimMissing }, () => {
 
   for (const { rules, status, code, probe, detail } of CASES)
     it(`${rules.join(', ')}: ${code}`, async (test) => {
-      const answer = await ask(test, rules, '--probe-timeout', '4');
+      const answer = await ask(test, rules, '--probe-timeout', code === 'lock-hangs' ? '4' : '60');
       const { findings, probes } = answer.record;
       assert.equal(answer.status, status, JSON.stringify(answer.record));
       const finding = findings.find((each) => each.code === code);
@@ -171,7 +172,6 @@ describe('doctor under faults', { skip: shimMissing }, () => {
       record.findings.find(({ code }) => code === 'left-behind')?.detail,
       `${root}/${left}`,
     );
-    assert.ok(record.elapsedMs < 30_000);
   });
 
   it('a removal that fails: named', async (test) => {

@@ -33,6 +33,7 @@ import { faketime } from '../support/storm-processes.ts';
 import { shimForSuite, shimMissing } from './shim.ts';
 import { childrenOf, isRunning } from '../support/processes.ts';
 import { mountSmall } from '../support/mounts.ts';
+import { command as runCommand } from '../support/command.ts';
 
 const ITEMS = 12;
 
@@ -69,7 +70,7 @@ test(
       masters: 3,
       environments: [wrongClock('+40m'), {}, wrongClock('-40m')],
       command,
-      more: ['--member-ttl', '4'],
+      more: ['--member-ttl', '60'],
     });
     for (const { status, stderr } of ends) assert.equal(status, 0, stderr);
     assertComplete(ends[0]!, ground.output, 40);
@@ -89,7 +90,7 @@ test('row 36: commands that ignore TERM; TERM to the masters, KILL before they c
   const pids = join(ground.path, 'pids');
   const running = startRun(t, ground, {
     command: ['sh', '-c', deaf, 'sh', pids, '{}'],
-    more: ['--member-ttl', '3'],
+    more: ['--member-ttl', '10'],
   });
   const commands = (): number[] =>
     existsSync(pids) ? readFileSync(pids, 'utf8').trim().split('\n').map(Number) : [];
@@ -103,7 +104,7 @@ test('row 36: commands that ignore TERM; TERM to the masters, KILL before they c
   for (const pid of masters) process.kill(pid, 'SIGKILL');
   await waitUntil(() => ![...family, ...groups].some(isRunning), 'everything of theirs to be gone');
   assert.deepEqual(visibleResults(ground.output), []);
-  const [root] = await runToEnd(t, ground, { more: ['--member-ttl', '3'] });
+  const [root] = await runToEnd(t, ground, { masters: 1, more: ['--member-ttl', '3'] });
   assertComplete(root!, ground.output, ITEMS);
   assertExecutedOnce(ground, ITEMS);
 });
@@ -165,9 +166,9 @@ describe('two who break one lock', { skip: shimMissing }, () => {
     for (const { status, stderr } of await Promise.all([slow, quick]))
       assert.equal(status, 0, stderr);
     assert.deepEqual(readdirSync(join(dir, 'tmp')), []);
-    const [again] = await runToEnd(t, ground, { more: ['--member-ttl', '3'] });
+    const [again] = await runToEnd(t, ground, { masters: 1, more: ['--member-ttl', '3'] });
     assertComplete(again!, ground.output, ITEMS);
-    const audit = await flockstep(t, ['verify', dir, '--json']).ended;
+    const audit = await runCommand(['verify', dir, '--json']);
     assert.equal(audit.status, 0, audit.stdout + audit.stderr);
   });
 });
@@ -184,7 +185,7 @@ describe('times in whole seconds', { skip: lyingMissing }, () => {
     const words = ['--member-ttl', '8', '--json', '--yes'];
     const held = flockstep(t, ['gc', '--dir', join(pair.a.point, 'dir'), ...words]);
     await waitUntil(() => existsSync(join(pair.backing, 'dir', 'gc.lock')), 'the lock');
-    const beside = await flockstep(t, ['gc', '--dir', join(pair.b.point, 'dir'), ...words]).ended;
+    const beside = await runCommand(['gc', '--dir', join(pair.b.point, 'dir'), ...words]);
     assert.match(beside.stderr, /E_IN_USE/);
     const ended = await held.ended;
     assert.equal(ended.status, 0, ended.stderr);

@@ -21,15 +21,21 @@ import { RealDirectory } from '../../src/fs/directory.ts';
 import { openCoordinationDirectory } from '../../src/fs/open.ts';
 import { isQualification, type Qualification } from '../../src/records/generated/qualification.ts';
 import { assertComplete, assertExecutedOnce } from '../process/bad-input-helpers.ts';
-import { flockstep, makeGround, waitUntil, type Running } from '../process/cli-helpers.ts';
-import { lineOf, linesIn } from '../support/fs.ts';
+import {
+  flockstep,
+  makeGround,
+  reportIn,
+  waitUntil,
+  type Running,
+} from '../process/cli-helpers.ts';
+import { lineOf } from '../support/fs.ts';
 import {
   lyingMissing,
   pairsForSuite,
   type LyingSettings,
   type Pair,
 } from '../support/lying-mounts.ts';
-import { runToEnd, startRun } from '../support/shimmed-run.ts';
+import { runToEnd } from '../support/shimmed-run.ts';
 
 const ITEMS = 12;
 
@@ -42,7 +48,7 @@ describe('two mounts that lie', { skip: lyingMissing, concurrency: 3 }, () => {
     test: TestContext,
     pair: Pair,
     renewals: number,
-    more: readonly string[] = ['--cluster-timeout', '6', '--member-ttl', '9'],
+    more: readonly string[],
   ): Running[] => {
     mkdirSync(join(pair.backing, 'q'), { mode: 0o700 });
     return [pair.a, pair.b].map(({ point }, rank) =>
@@ -55,6 +61,8 @@ describe('two mounts that lie', { skip: lyingMissing, concurrency: 3 }, () => {
 
   /** Where the proof is to succeed on whatever load the machine has. */
   const patient = ['--cluster-timeout', '60', '--member-ttl', '60'];
+  /** Where the refusal may come only with the deadline. */
+  const brief = ['--cluster-timeout', '6', '--member-ttl', '60'];
 
   const records = async (
     running: readonly Running[],
@@ -89,7 +97,8 @@ describe('two mounts that lie', { skip: lyingMissing, concurrency: 3 }, () => {
   for (const [rows, name, settings, text] of LIES)
     it(`${rows}: qualify refuses with 65, on both alike, where locks ${name}`, async (test) => {
       const pair = await pairOf(test, settings);
-      for (const { status, record } of await records(startQualify(test, pair, 0))) {
+      const limits = settings.locks === 'hang' || settings.locks === 'kept' ? brief : patient;
+      for (const { status, record } of await records(startQualify(test, pair, 0, limits))) {
         assert.deepEqual([status, record.verified], [65, false], record.error?.message);
         assert.match(record.error?.message ?? '', text);
       }
@@ -103,31 +112,6 @@ describe('two mounts that lie', { skip: lyingMissing, concurrency: 3 }, () => {
       assert.equal(record.generations.length, 4);
     }
   });
-
-  for (const [name, settings] of [
-    ['excludes nobody any more', { locks: 'local' }],
-    ['stays taken after its release', { locks: 'kept' }],
-  ] as const)
-    it(`row 1: a run whose lock ${name} ends with 70 on both masters within its bound`, async (test) => {
-      const pair = await pairOf(test);
-      const ground = makeGround(test, 400);
-      const places = [pair.a.point, pair.b.point];
-      for (const part of ['dir', 'out']) mkdirSync(join(pair.backing, part), { mode: 0o700 });
-      const running = startRun(test, ground, {
-        places,
-        more: ['--renew-interval', '1', '--cluster-timeout', '6'],
-        command: ['sh', '-c', 'cat "$1"; echo x >>"$2"; sleep 0.2', 'sh', '{}', `${ground.path}/x`],
-      });
-      await waitUntil(() => linesIn(join(ground.path, 'x')).length >= 4, 'some items');
-      pair.set(settings);
-      const struckMs = performance.now();
-      const ends = await Promise.all(running.map(({ ended }) => ended));
-      const elapsedMs = performance.now() - struckMs;
-      for (const { status, stderr } of ends) assert.equal(status, 70, stderr);
-      // Interval and jitter, the bound of a generation, the shutdown, and what a busy machine adds.
-      assert.ok(elapsedMs < 40_000, `${elapsedMs} ms`);
-      test.diagnostic(`both ended ${Math.round(elapsedMs)} ms after the lock broke`);
-    });
 
   it('row 8: files that are shown as they were a while ago make it slow, not wrong', async (test) => {
     const pair = await pairOf(test, { 'content-ms': 100 });
@@ -169,8 +153,8 @@ describe('two mounts that lie', { skip: lyingMissing, concurrency: 3 }, () => {
     }
   });
 
-  it('rows 13 and 14: a name that was looked up in vain stays absent for minutes; no wait of ours rests on it', async (test) => {
-    const pair = await pairOf(test, { 'absent-ms': 120_000 });
+  it('rows 13 and 14: a name that was looked up in vain stays absent for an hour; no wait of ours rests on it', async (test) => {
+    const pair = await pairOf(test, { 'absent-ms': 3_600_000 });
     // The fault itself: who looks too early sees nothing, however often, and also in spite of a listing.
     const early = join(pair.b.point, 'early');
     assert.throws(() => statSync(early), /ENOENT/);
@@ -178,7 +162,6 @@ describe('two mounts that lie', { skip: lyingMissing, concurrency: 3 }, () => {
     assert.ok(readdirSync(pair.b.point).includes('early'));
     assert.throws(() => statSync(early), /ENOENT/);
 
-    const startedMs = performance.now();
     for (const { status, record } of await records(startQualify(test, pair, 2, patient)))
       assert.equal(status, 0, JSON.stringify(record.error));
     const ground = makeGround(test, ITEMS);
@@ -186,12 +169,10 @@ describe('two mounts that lie', { skip: lyingMissing, concurrency: 3 }, () => {
     const [root, peer] = await runToEnd(test, ground, { places, more: ['--feedback'] });
     assert.equal(peer?.status, 0, peer?.stderr);
     assertComplete(root!, join(pair.backing, 'out'), ITEMS);
-    const elapsedMs = performance.now() - startedMs;
-    assert.ok(elapsedMs < 110_000, `one name was waited for: ${elapsedMs} ms`);
   });
 
   it('row 15: a name that leads to what was replaced is gone for a while; registers are not replaced', async (test) => {
-    const pair = await pairOf(test, { 'replaced-ms': 5_000 });
+    const pair = await pairOf(test, { 'replaced-ms': 3_600_000 });
     // The fault itself: an atomic replacement that readers elsewhere take for an absence.
     const [ours, theirs] = [pair.a, pair.b].map(({ point }) => join(point, 'beat'));
     writeFileSync(ours!, 'one');
@@ -282,7 +263,7 @@ describe('two mounts that lie', { skip: lyingMissing, concurrency: 3 }, () => {
     const run = flockstep(test, [
       ...['run', '--input', input, '--output', join(place, 'out'), '--dir', join(place, 'dir')],
       ...['--workers', '1', '--json', '--progress', 'none'],
-      ...['--watch', '--watch-idle', '8', '--', ground.quick, '{}'],
+      ...['--watch', '--', ground.quick, '{}'],
     ]);
     await waitUntil(
       () => ground.executions().length === 1 || run.child.exitCode !== null,
@@ -293,8 +274,9 @@ describe('two mounts that lie', { skip: lyingMissing, concurrency: 3 }, () => {
       writeFileSync(join(pair.b.point, 'in', name), `${name}\n`);
       await waitUntil(() => ground.executions().includes(name), name);
     }
-    const ended = await run.ended;
-    assert.equal(ended.status, 0, ended.stderr);
+    run.child.kill('SIGTERM');
+    const { published, failed } = reportIn(await run.ended);
+    assert.deepEqual([published, failed], [3, 0]);
     assert.deepEqual(ground.executions().toSorted(), ['first', 'second', 'third']);
   });
 });

@@ -14,12 +14,16 @@ import {
   assertExecutedOnce,
   visibleResults,
 } from '../process/bad-input-helpers.ts';
-import { flockstep, makeGround, type Ground } from '../process/cli-helpers.ts';
+import { makeGround, type Ground } from '../process/cli-helpers.ts';
 import { temporaryDirectory } from '../support/fs.ts';
 import { runToEnd } from '../support/shimmed-run.ts';
 import { shimForSuite, shimMissing } from './shim.ts';
+import { command as runCommand } from '../support/command.ts';
+import { isLong } from '../support/long.ts';
 
 const ITEMS = 12;
+/** A call that fails for good is tried again for the member TTL. */
+const BRIEF_RETRIES = ['--member-ttl', '15'];
 
 // Each test has rules and directories of its own; most of their time is waiting.
 describe('runs under faults of the field', { skip: shimMissing, concurrency: 3 }, () => {
@@ -38,7 +42,7 @@ describe('runs under faults of the field', { skip: shimMissing, concurrency: 3 }
     for (const { status, stderr } of ends) assert.equal(status, 0, stderr);
     assertComplete(ends[0]!, ground.output, ITEMS);
     assertExecutedOnce(ground, ITEMS);
-    const audit = await flockstep(test, ['verify', join(ground.path, 'dir'), '--json']).ended;
+    const audit = await runCommand(['verify', join(ground.path, 'dir'), '--json']);
     assert.equal(audit.status, 0, audit.stdout + audit.stderr);
     assert.match(shim.struck(rulesFile).join('\n'), struck);
     return ground;
@@ -75,13 +79,13 @@ describe('runs under faults of the field', { skip: shimMissing, concurrency: 3 }
 
   it('row 6: no locks available after a while: every master says so, and a later run goes on', async (test) => {
     // A shard's lock is taken only now and then (P-51). On a busy machine, 60 items can need just 12 calls.
-    const items = 240;
+    const items = 60;
     const ground = makeGround(test, items);
     const rulesFile = join(ground.path, 'rules');
-    const rules = ['flock fail ENOLCK 12+ /locks/ lock-process-child'];
+    const rules = ['flock fail ENOLCK 3+ /locks/ lock-process-child'];
     const environment = { ...shim.alone(rulesFile, rules) };
     const command = ['sh', '-c', '[ -e "$2/go" ] || sleep 0.05; cat "$1"', 'sh', '{}', ground.path];
-    const ends = await runToEnd(test, ground, { environment, command });
+    const ends = await runToEnd(test, ground, { environment, command, more: BRIEF_RETRIES });
     for (const { status, stdout, stderr } of ends) {
       assert.equal(status, 70, stderr);
       assert.match(stderr + stdout, /ENOLCK: no locks available/);
@@ -90,7 +94,7 @@ describe('runs under faults of the field', { skip: shimMissing, concurrency: 3 }
     const before = visibleResults(ground.output);
     assert.ok(before.length < items, 'it struck in the middle');
     ground.allow();
-    const [again] = await runToEnd(test, ground, { command });
+    const [again] = await runToEnd(test, ground, { masters: 1, command });
     assertComplete(again!, ground.output, items);
     for (const item of before) assert.ok(visibleResults(ground.output).includes(item));
   });
@@ -122,7 +126,8 @@ describe('runs under faults of the field', { skip: shimMissing, concurrency: 3 }
     );
   });
 
-  for (const errno of ['EEXIST', 'ENOENT', 'EIO'] as const)
+  // fs-lost-replies.test.ts has each errno on a single call.
+  for (const errno of isLong ? ['EEXIST', 'ENOENT', 'EIO'] : ['EEXIST'])
     it(`row 21: replies get lost all the time, and say ${errno}`, async (test) => {
       await bears(
         test,
@@ -150,7 +155,12 @@ describe('runs under faults of the field', { skip: shimMissing, concurrency: 3 }
     ] as const) {
       const ground = makeGround(test, ITEMS);
       const environment = { ...shim.alone(join(ground.path, 'rules'), [rule]) };
-      const [root] = await runToEnd(test, ground, { environment, masters: 1, command });
+      const [root] = await runToEnd(test, ground, {
+        environment,
+        masters: 1,
+        command,
+        more: BRIEF_RETRIES,
+      });
       assert.ok(root !== undefined);
       assert.ok(root.stderr.endsWith(`[${code}]\n`), `${rule}: ${root.stderr}`);
       assert.equal(root.status, ERRORS[code].exitCode);

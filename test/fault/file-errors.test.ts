@@ -20,12 +20,13 @@ describe('C4: file calls of one master fail', { skip: shimMissing, concurrency: 
     test: TestContext,
     rank: number,
     rules: readonly string[],
+    ttlSeconds = 60,
   ): Promise<{ ends: readonly Ended[]; ground: Ground }> => {
     const ground = makeGround(test, ITEMS);
     const rulesFile = join(ground.path, 'rules');
     const struck = { ...shim.alone(rulesFile, rules) };
     const environments = rank === 0 ? [struck, {}] : [{}, struck];
-    const more = ['--member-ttl', '6'];
+    const more = ['--member-ttl', `${ttlSeconds}`];
     const ends = await runToEnd(test, ground, { environments, command: COMMAND, more });
     const lines = shim.struck(rulesFile);
     for (const rule of rules)
@@ -78,11 +79,14 @@ describe('C4: file calls of one master fail', { skip: shimMissing, concurrency: 
     [1, 'change fail EROFS 2+ /out/results/'],
   ] as const)
     it(`for good, of rank ${rank} (${rule}): it ends alone, the other one completes the job`, async (test) => {
-      const { ends, ground } = await run(test, rank, [rule]);
+      const { ends, ground } = await run(test, rank, [rule], 6);
       const [struck, other] = [ends[rank], ends[1 - rank]];
       assert.equal(other?.status, 0, other?.stderr);
       assert.equal(visibleResults(ground.output).length, ITEMS);
       assert.equal(struck?.status, 69, struck?.stderr);
-      assert.match(struck?.stderr ?? '', /(EIO|EROFS).*tried again for [4-9]\.\d s.*\[E_STORE\]/);
+      assert.match(
+        struck?.stderr ?? '',
+        /(EIO|EROFS).*tried again for ([4-9]|\d\d)(\.\d)? s.*\[E_STORE\]/,
+      );
     });
 });

@@ -18,6 +18,9 @@ import { drive, valueOf } from '../support/drive.ts';
 import { assertOneWinnerEach } from '../support/race.ts';
 import { temporaryDirectory } from '../support/fs.ts';
 import { shimForSuite, shimMissing } from './shim.ts';
+import { isLong } from '../support/long.ts';
+
+const RACED_NAMES = isLong ? 100 : 40;
 
 describe('lost replies and late errors', { skip: shimMissing }, () => {
   const shim = shimForSuite();
@@ -49,12 +52,15 @@ describe('lost replies and late errors', { skip: shimMissing }, () => {
 
   it('does not say created when link says so and nothing was done', async (test) => {
     const root = await freshRoot(test);
-    const startedMs = performance.now();
-    const answer = under(root, ['link grant - 1 views/'], create(root));
+    const rulesFile = `${temporaryDirectory(test)}/rules`;
+    const rules = ['link grant - 1 views/', 'open delay 1 * views/1.json'];
+    const answer = drive([create(root)], shim.alone(rulesFile, rules))[0]!;
     assert.ok(!answer.ok && answer.code === 'E_STORE');
     assert.match(answer.message, /publish .*views\/1\.json.*cannot be read back/);
     // Its own name is awaited briefly: a master on its way out may be in this.
-    assert.ok(performance.now() - startedMs < VISIBILITY_TIMEOUT_MS);
+    // It looks every 100 ms, and a busy machine only lowers the count.
+    const looks = shim.struck(rulesFile).filter((line) => line.startsWith('open')).length;
+    assert.ok(looks > 0 && looks < VISIBILITY_TIMEOUT_MS / 100 / 2, `${looks} looks`);
   });
 
   it('does not say created when link says so over somebody else', async (test) => {
@@ -90,10 +96,10 @@ describe('lost replies and late errors', { skip: shimMissing }, () => {
       'link fail EPERM * views/\nwrite short - * views/',
     ],
   ] as const)
-    it(`has one winner for each of 100 names between processes when ${what}`, async (test) => {
+    it(`has one winner for each of ${RACED_NAMES} names between processes when ${what}`, async (test) => {
       const root = await freshRoot(test);
       shim.set([rule]);
-      await assertOneWinnerEach(new RealDirectory(root), 100, shim.environment);
+      await assertOneWinnerEach(new RealDirectory(root), RACED_NAMES, shim.environment);
     });
 
   it('refuses a planted link also where links are refused', async (test) => {

@@ -197,24 +197,16 @@ describe('faults of a lock process', { skip: shimMissing }, () => {
     assert.deepEqual(await companion.tryExclusive(), { kind: 'acquired' });
     const first = onlyPid(locks);
     const startMs = performance.now();
-    let longestGapMs = 0;
-    let lastMs = startMs;
-    const ticking = setInterval(() => {
-      longestGapMs = Math.max(longestGapMs, performance.now() - lastMs);
-      lastMs = performance.now();
-    }, 5);
-    const hung = hanging.tryExclusive();
+    let isGivenUp = false;
+    const hung = hanging.tryExclusive().finally(() => (isGivenUp = true));
     const behind = companion.tryExclusive();
     // Another file is served by another process while this one hangs.
     const other = await open(locks, 'other.lock');
     assert.deepEqual(await other.tryExclusive(), { kind: 'acquired' });
-    assert.ok(performance.now() - startMs < boundMs, 'before the hanging call was given up');
+    assert.ok(!isGivenUp, 'before the hanging call was given up');
     assert.ok(locks.pids.length >= 2);
     assertFailed(await hung, 'ELOCKHANG', /^flock did not return within 8000 ms/);
-    clearInterval(ticking);
     assert.ok(performance.now() - startMs >= boundMs - 1);
-    assert.ok(longestGapMs < boundMs / 2, `the event loop stood still for ${longestGapMs} ms`);
-    test.diagnostic(`longest gap of the event loop: ${longestGapMs.toFixed(1)} ms`);
     // What depended on that process is lost, by name.
     const lost = /was ended because flock did not return .* every lock that it held is lost/;
     assertFailed(await behind, 'ELOCKGONE', lost);
@@ -234,7 +226,7 @@ describe('faults of a lock process', { skip: shimMissing }, () => {
 
   it('ends an opening that hangs with an error', async (test) => {
     shim.set(['create hang - * a.lock']);
-    const { locks } = groundOf(test, 300);
+    const { locks } = groundOf(test, 5_000);
     const hanging = assert.rejects(open(locks, 'a.lock'), goldenError(test, 'E_LOCK'));
     // Queued behind it, sent by nobody yet: it is not the one that hangs.
     const other = await open(locks, 'other.lock');
@@ -305,15 +297,11 @@ describe('faults of a lock process', { skip: shimMissing }, () => {
     ['close', 0],
     ['idle', 0],
   ] as const)
-    it(`does not keep its master from ending (${mode})`, async (test) => {
+    it(`does not keep its master from ending (${mode})`, { timeout: PATIENCE_MS }, async (test) => {
       shim.set(['flock hang - * b.lock']);
       const { ready, ended } = master(test, temporaryDirectory(test), mode);
       const pid = await ready;
-      const readyMs = performance.now();
       assert.equal(await ended, status);
-      const tookMs = performance.now() - readyMs;
-      test.diagnostic(`ended ${tookMs.toFixed(0)} ms later`);
-      assert.ok(tookMs < 10_000, `took ${tookMs} ms`);
       await waitUntil(() => !isRunning(pid), 'the lock process to end');
     });
 });

@@ -18,7 +18,7 @@ import { judge } from '../support/losses/judge.ts';
 import { FAILING_SYNCS, jobs } from '../support/losses/jobs.ts';
 import { strikeOne } from '../support/losses/one-master.ts';
 import { hasFailedSync, makeScratch, recordJob, type Recording } from '../support/losses/record.ts';
-import { LOSSES, caseAt, casesOf, sampleOf, strike } from '../support/losses/sweep.ts';
+import { LOSSES, caseAt, casesOf, firstCase, sampleOf, strike } from '../support/losses/sweep.ts';
 import { isTraceable } from '../support/losses/trace.ts';
 import { amount, isLong } from '../support/long.ts';
 import { removeTree } from '../support/remove-tree.ts';
@@ -52,6 +52,10 @@ describe('all masters at once', { skip: !isTraceable() && 'strace traces nothing
     it(`job ${job.name} loses nothing at any of its calls`, async () => {
       const recording = await recordJob(job);
       const cases = sampleOf(casesOf(recording, lossesTried, SEED), CASES, SEED);
+      // The moment at which a user first relies on an item exposes most missing syncs.
+      cases.push(
+        firstCase(recording, ({ results, items }) => results.size + items.size > 0, 'power'),
+      );
       const failures = await strike(recording, cases);
       assert.deepEqual(
         failures.map(({ text }) => text),

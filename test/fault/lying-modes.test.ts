@@ -21,12 +21,13 @@ import {
 import { runToEnd, startRun } from '../support/shimmed-run.ts';
 import { linesIn } from '../support/fs.ts';
 
-const ITEMS = 40;
+const ITEMS = 16;
 
-/** Items that take a moment, whose executions are witnessed outside the mounts. */
-const slowCommand = (ground: Ground): string[] => [
-  ...['sh', '-c', 'echo x >>"$2"; sleep 0.2; cat "$1"', 'sh', '{}', `${ground.path}/x`],
-];
+/** Executions are witnessed outside the mounts. From the fourth on they wait for `ground.allow`. */
+const SCRIPT = `echo x >>"$2/x"
+[ "$(wc -l <"$2/x")" -lt 4 ] || until [ -e "$2/go" ]; do sleep 0.1; done
+sleep 0.4; cat "$1"`;
+const slowCommand = (ground: Ground): string[] => ['sh', '-c', SCRIPT, 'sh', '{}', ground.path];
 const hasBegun = (ground: Ground, items: number) => (): boolean =>
   linesIn(join(ground.path, 'x')).length >= items;
 
@@ -45,7 +46,11 @@ const complete = async (
   { ground, words }: Pick<ReturnType<typeof begin>, 'ground' | 'words'>,
 ): Promise<void> => {
   pair.set({});
-  const [root] = await runToEnd(test, ground, words);
+  const [root] = await runToEnd(test, ground, {
+    ...words,
+    masters: 1,
+    more: [...words.more, '--workers', '4'],
+  });
   assertComplete(root as Ended, join(pair.backing, 'out'), ITEMS);
 };
 
@@ -76,8 +81,9 @@ describe('modes of the lying file system', { skip: lyingMissing, concurrency: 2 
 
   it('lost, again and again under a run: whoever notices stops, and every item has one result', async (test) => {
     const pair = await pairOf(test);
-    const job = begin(test, pair, ['--renew-interval', '1', '--cluster-timeout', '10']);
+    const job = begin(test, pair, ['--renew-interval', '1', '--member-ttl', '15']);
     await waitUntil(hasBegun(job.ground, 4), 'some items');
+    job.ground.allow();
     let isOver = false;
     const all = Promise.all(job.running.map(({ ended }) => ended)).finally(() => (isOver = true));
     while (!isOver) {
@@ -136,6 +142,7 @@ describe('modes of the lying file system', { skip: lyingMissing, concurrency: 2 
       const job = begin(test, pair, ['--renew-interval', '2', '--member-ttl', '6']);
       await waitUntil(hasBegun(job.ground, 4), 'some items');
       pair.set(settings);
+      job.ground.allow();
       const ends = await Promise.all(job.running.map(({ ended }) => ended));
       for (const { status, stderr } of ends) {
         assert.ok([68, 69, 70, 75].includes(status ?? -1), `${status}: ${stderr}`);

@@ -17,7 +17,7 @@ export interface RunWords {
 }
 
 /** Long enough for masters that are slowed down by faults on a busy machine. */
-const PATIENCE = ['--member-ttl', '15', '--cluster-timeout', '30', '--timeout', '60'];
+const PATIENCE = ['--member-ttl', '60', '--cluster-timeout', '60', '--timeout', '60'];
 
 /** Starts the masters of one run and does not wait. */
 export const startRun = (context: TestContext, ground: Ground, words: RunWords = {}): Running[] => {
