@@ -96,7 +96,7 @@ test('commands that run at once have other devices, and a master waits until the
   assert.deepEqual(said.toSorted(), ['4', '5', '6']);
   await waitUntil(() => first.ready.size === 2, 'the first to be idle');
   assert.equal(second.ready.size, 1, 'one worker has none');
-  await first.pool.shutdown({ seed: SEED, graceMs: 5_000 });
+  await first.pool.shutdown({ seed: SEED, graceMs: 60_000 });
   await waitUntil(() => second.ready.size === 2, 'devices that were given back');
 });
 
@@ -108,7 +108,7 @@ test('each execution has a fresh scratch directory, which is gone afterwards', a
   const paths = [await run(say), await run(say)];
   assert.notEqual(paths[0], paths[1]);
   await waitUntil(() => !paths.some(existsSync), 'scratch directories to go');
-  await pool.shutdown({ seed: SEED, graceMs: 5_000 });
+  await pool.shutdown({ seed: SEED, graceMs: 60_000 });
   assert.ok(!existsSync(join(paths[0] ?? '', '..')));
 });
 
@@ -125,7 +125,7 @@ test('--setup runs once for all masters of a host, before any command', async (c
   const said = await Promise.all(both.map(({ run }) => run('cat "$FLOCKSTEP_HOST_SCRATCH/data"')));
   assert.deepEqual(said, ['data', 'data']);
   assert.equal(readFileSync(join(place, 'runs'), 'utf8'), '.\n');
-  for (const { pool } of both) await pool.shutdown({ seed: SEED, graceMs: 5_000 });
+  for (const { pool } of both) await pool.shutdown({ seed: SEED, graceMs: 60_000 });
   assert.deepEqual(readdirSync(join(place, `flockstep-${process.getuid?.()}`)), ['guard']);
 });
 
@@ -140,15 +140,17 @@ test('a master whose --setup failed says so with its last lines', async (context
 });
 
 test('a --setup that is under way ends with its master', async (context) => {
-  const { pool, deaths } = await start(new Site(context), { setup: 'sleep 60' });
-  const { clean } = await pool.shutdown({ seed: SEED, graceMs: 20_000 });
+  const { pool, deaths } = await start(new Site(context), { setup: 'sleep 600' });
+  const { clean } = await pool.shutdown({ seed: SEED, graceMs: 60_000 });
   assert.deepEqual([clean, deaths], [true, []]);
 });
 
 test('what is told to end has not failed, whatever it says', async (context) => {
-  const { pool, run, results } = await start(new Site(context));
-  const running = run('trap "exit 3" TERM; echo begun; sleep 60 & wait');
-  await new Promise((wake) => setTimeout(wake, 300));
+  const site = new Site(context);
+  const { pool, run, results } = await start(site);
+  const begun = join(site.place, 'begun');
+  const running = run(`trap "exit 3" TERM; : >${begun}; while :; do sleep 0.05; done`);
+  await waitUntil(() => existsSync(begun), 'the trap');
   pool.killAll();
   await running;
   assert.deepEqual([results[0]?.exitStatus, results[0]?.isStopped], [3, true]);

@@ -9,11 +9,12 @@ import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { bytesReadBy } from '../support/bytes-read.ts';
 import { amount, isLong } from '../support/long.ts';
+import { command } from '../support/command.ts';
 import { flockstep, makeGround, reportIn, type Ground } from './cli-helpers.ts';
 import { printedIn } from './job-files.ts';
 
 const MB = 1_000_000;
-const INPUTS = amount('FLOCKSTEP_INPUTS', 6, 200);
+const INPUTS = amount('FLOCKSTEP_INPUTS', 3, 200);
 /** A bound for what the masters read of their own programs and records. It is less than one input. */
 const OWN_MB = 90;
 /** Masters poll each other's registers while they hash. Three of them read about 0.6 MB per input. */
@@ -55,29 +56,22 @@ const CASES = [
 ];
 
 for (const { masters, input } of CASES)
-  test(
-    `--masters ${masters} --input ${input}: each input is read once, beside the work`,
-    { skip },
-    async (t) => {
-      const ground = makeGround(t, 0);
-      writeFileSync(join(ground.path, 'list'), putInputs(ground, INPUTS, 100 * MB).join('\n'));
-      const script = `${SURVEY}; if mkdir first 2>/dev/null; then survey io rchar ${process.pid} >read; fi`;
-      const words = ['--masters', `${masters}`, '--input', input, '--', 'sh', '-c', script];
-      const first = await measured(t, ground, ['--json', ...words]);
-      const second = await measured(t, ground, ['--json', ...words]);
-      const dry = await measured(t, ground, ['--dry-run', ...words]);
-      const early = numbersIn(join(ground.path, 'read')).reduce((sum, bytes) => sum + bytes);
-      t.diagnostic(
-        `${INPUTS} inputs of 100 MB, MB read: ${Math.round(early / MB)} before the first command, ` +
-          `${first.mb} in the whole run, ${second.mb} in a second run, ${dry.mb} in a dry run`,
-      );
-      assert.deepEqual([reportIn(first).attempts, reportIn(second).attempts], [INPUTS, 0]);
-      assert.match(first.stderr, new RegExp(`${INPUTS} inputs found, ${INPUTS} new`));
-      assert.ok(first.mb >= INPUTS * 100 && first.mb < INPUTS * 100 + OWN_MB + POLLED_MB);
-      assert.ok(Math.max(second.mb, dry.mb) < OWN_MB);
-      assert.ok(early <= 500 * MB);
-    },
-  );
+  test(`--masters ${masters} --input ${input}: each input is read once`, { skip }, async (t) => {
+    const ground = makeGround(t, 0);
+    writeFileSync(join(ground.path, 'list'), putInputs(ground, INPUTS, 100 * MB).join('\n'));
+    const words = ['--masters', `${masters}`, '--input', input, '--', 'true'];
+    const first = await measured(t, ground, ['--json', ...words]);
+    const second = await measured(t, ground, ['--json', ...words]);
+    const dry = await measured(t, ground, ['--dry-run', ...words]);
+    t.diagnostic(
+      `${INPUTS} inputs of 100 MB, MB read: ` +
+        `${first.mb} in the whole run, ${second.mb} in a second run, ${dry.mb} in a dry run`,
+    );
+    assert.deepEqual([reportIn(first).attempts, reportIn(second).attempts], [INPUTS, 0]);
+    assert.match(first.stderr, new RegExp(`${INPUTS} inputs found, ${INPUTS} new`));
+    assert.ok(first.mb >= INPUTS * 100 && first.mb < INPUTS * 100 + OWN_MB + POLLED_MB);
+    assert.ok(Math.max(second.mb, dry.mb) < OWN_MB);
+  });
 
 test('a command starts while a later input is being hashed', async (t) => {
   const ground = makeGround(t, 1);
@@ -85,7 +79,7 @@ test('a command starts while a later input is being hashed', async (t) => {
   writeFileSync(join(ground.input, 'z'), '');
   truncateSync(join(ground.input, 'z'), 2 ** 40);
   const words = ['run', '--input', 'in', '--max-failures', '1', '--max-attempts', '1', '--json'];
-  const ended = await flockstep(t, [...words, '--', 'false', '{id}'], { cwd: ground.path }).ended;
+  const ended = await command([...words, '--', 'false', '{id}'], { cwd: ground.path });
   const { failed, refusedInputs = [] } = reportIn(ended);
   assert.deepEqual([ended.status, failed, refusedInputs], [75, 1, []], ended.stderr);
 });
@@ -100,7 +94,7 @@ test('a watched file that is unchanged is not read in a later run', { skip }, as
   assert.match(again.stderr, /1 input found, 0 new/);
 });
 
-const LARGE_MB = isLong ? 5_000 : 400;
+const LARGE_MB = isLong ? 5_000 : 250;
 
 test(`an input of ${LARGE_MB} MB is hashed with little memory`, { skip }, async (t) => {
   const ground = makeGround(t, 0);

@@ -1,4 +1,4 @@
-/** Items that outlast their master: checkpoints, attempt numbers, and an end to requeueing. */
+/** Items that outlast their master: checkpoints, attempt numbers, and the time limit. */
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
@@ -32,22 +32,11 @@ test('a stopped command has --shutdown-grace to save, and a stop by the user nev
   assert.deepEqual(log(), ['attempt 1', 'saved', 'attempt 2']);
 });
 
-test('P-169: an item that outlasts whole allocations saves in time, then fails with a remedy', async (t) => {
-  const { run, log, allow } = job(t);
-  const options = ['--max-time', '19', '--shutdown-grace', '6', '--max-interruptions', '2'];
-  const beganMs = performance.now();
-  const first = reportIn(await run(...options).ended);
-  assert.ok(performance.now() - beganMs < 19_000, 'TERM came early enough');
-  assert.deepEqual([first.exitCode, first.failed], [75, 0]);
-  assert.match(first.error?.message ?? '', /--max-time 19s/);
-  const second = reportIn(await run(...options).ended);
-  assert.deepEqual([second.failed, second.remaining], [1, 0]);
-  assert.match(
-    second.failedItems[0]?.reason ?? '',
-    /longer than an allocation.*--max-interruptions/,
-  );
-  assert.equal((await run(...options).ended).status, 1);
-  allow();
-  assert.equal((await run('--retry-failed').ended).status, 0);
-  assert.deepEqual(log(), ['attempt 1', 'saved', 'attempt 2', 'saved', 'attempt 3']);
+// model/time-limits.test.ts checks the moment of the TERM, and items that outlast every allocation.
+test('--max-time ends a run resumably, and shortens a grace that does not fit', async (t) => {
+  const ended = await job(t).run('--max-time', '6', '--shutdown-grace', '1h').ended;
+  const { exitCode, failed, error } = reportIn(ended);
+  assert.deepEqual([exitCode, failed], [75, 0], ended.stderr);
+  assert.match(error?.message ?? '', /--max-time 6s/);
+  assert.match(ended.stderr, /--shutdown-grace is too long for the time limit/);
 });

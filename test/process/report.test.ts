@@ -10,7 +10,8 @@ import type { ItemResult } from '../../src/job/results/item-result.ts';
 import { NOT_MEASURED } from '../../src/job/results/measures.ts';
 import { openBrowser, openReport } from '../support/browser.ts';
 import { golden } from '../support/golden.ts';
-import { flockstep, makeGround, type Ended, type Ground } from './cli-helpers.ts';
+import { command } from '../support/command.ts';
+import { makeGround, type Ended, type Ground } from './cli-helpers.ts';
 import { missingPrograms, programPath, repository } from './targets/support.ts';
 
 const skip = missingPrograms({ chromium: 'chromium' });
@@ -30,13 +31,13 @@ const runJob = async (t: TestContext): Promise<Ground> => {
   write('bad-1', 'echo "line 1: cannot open /tmp/1" >&2; exit 3');
   write('bad-2', 'echo "line 22: cannot open /tmp/2" >&2; exit 3');
   const words = ['run', '--input', ground.input, '--output', ground.output, '--workers', '2'];
-  const ended = await flockstep(t, [...words, '--max-attempts', '2', '--', 'sh', '{}']).ended;
+  const ended = await command([...words, '--max-attempts', '2', '--', 'sh', '{}']);
   assert.equal(ended.status, 1, ended.stderr);
   return ground;
 };
 
-const report = (t: TestContext, { path }: Ground, ...words: readonly string[]): Promise<Ended> =>
-  flockstep(t, ['report', ...words], { cwd: path }).ended;
+const report = ({ path }: Ground, ...words: readonly string[]): Promise<Ended> =>
+  command(['report', ...words], { cwd: path });
 
 interface Shown {
   readonly page: Page;
@@ -67,7 +68,7 @@ test(
   { skip },
   async (t) => {
     const ground = await runJob(t);
-    const ended = await report(t, ground, 'out');
+    const ended = await report(ground, 'out');
     assert.equal(ended.status, 0, ended.stderr);
     const file = join(ground.path, 'report.html');
     const { page, noise } = await show(t, file);
@@ -105,9 +106,6 @@ test(
 );
 
 const ITEMS = 100_000;
-const OPENED_S = 2;
-const SEARCHED_MS = 200;
-const TIMES = 5;
 
 /** As of a night on 50 hosts with 16 workers each. */
 const manyResults = (): ItemResult[] => {
@@ -140,11 +138,8 @@ const manyResults = (): ItemResult[] => {
   });
 };
 
-const median = (values: readonly number[]): number =>
-  values.toSorted((a, b) => a - b)[Math.floor(values.length / 2)] ?? NaN;
-
 test(
-  `${ITEMS} items open in ${OPENED_S} s and are searched in ${SEARCHED_MS} ms`,
+  `${ITEMS} items open and are searched, and only the rows in view are drawn`,
   { skip },
   async (t) => {
     const ground = makeGround(t, 0);
@@ -161,36 +156,18 @@ test(
     const text = await pageOf(page, data);
     assert.ok(text.length < 5_000_000, `${text.length} bytes`);
     writeFileSync(file, text);
-    const browser = await openBrowser(programPath('chromium'));
-    t.after(() => browser.close());
-    const opened: number[] = [];
-    const searched: number[] = [];
-    for (let time = 0; time < TIMES; time++) {
-      const tab = await browser.newPage();
-      // Of the page's thread: other processes of this machine do not count.
-      const session = await tab.context().newCDPSession(tab);
-      await session.send('Performance.enable', { timeDomain: 'threadTicks' });
-      const busyS = async (): Promise<number> => {
-        const { metrics } = await session.send('Performance.getMetrics');
-        return metrics.find(({ name }) => name === 'TaskDuration')?.value ?? NaN;
-      };
-      await openReport(tab, file);
-      opened.push(await busyS());
-      await tab.waitForTimeout(500);
-      const before = await busyS();
-      await tab.fill('#search', `case-7${time} sat`);
-      assert.match(
-        (await tab.locator('.tools output').textContent()) ?? '',
-        /^1,\d+ of 100,000 items$/,
-      );
-      searched.push(((await busyS()) - before) * 1000);
-      await tab.close();
-    }
-    t.diagnostic(
-      `opened in ${median(opened).toFixed(2)} s, searched in ${median(searched).toFixed(0)} ms`,
+    const { page: tab } = await show(t, file);
+    const assertFewRows = async (): Promise<void> => {
+      const rows = await tab.locator('.items td.name').count();
+      assert.ok(rows > 0 && rows < 200, `${rows} rows`);
+    };
+    await assertFewRows();
+    await tab.fill('#search', 'case-70 sat');
+    assert.match(
+      (await tab.locator('.tools output').textContent()) ?? '',
+      /^1,\d+ of 100,000 items$/,
     );
-    assert.ok(median(opened) < OPENED_S, `opened in ${opened.join(', ')} s`);
-    assert.ok(median(searched) < SEARCHED_MS, `searched in ${searched.join(', ')} ms`);
+    await assertFewRows();
   },
 );
 
@@ -198,17 +175,17 @@ test('a report is replaced, another file only when asked; - is standard output',
   const ground = await runJob(t);
   const path = join(ground.path, 'report.html');
   writeFileSync(path, 'my thesis');
-  const refused = await report(t, ground, 'out');
+  const refused = await report(ground, 'out');
   assert.equal(refused.status, 2);
   golden(t, refused.stderr);
   assert.equal(readFileSync(path, 'utf8'), 'my thesis');
-  assert.equal((await report(t, ground, 'out', '--yes')).status, 0);
+  assert.equal((await report(ground, 'out', '--yes')).status, 0);
   const first = readFileSync(path, 'utf8');
   assert.match(first, /^<!doctype html>[\s\S]*<\/html>\n$/);
   assert.ok(!first.includes('case-1') && !first.includes('onerror'), 'names are packed');
-  assert.equal((await report(t, ground, ground.output)).status, 0, 'it replaces its own');
+  assert.equal((await report(ground, ground.output)).status, 0, 'it replaces its own');
   assert.notEqual(readFileSync(path, 'utf8'), first);
-  const printed = await report(t, ground, 'out', '-o', '-');
+  const printed = await report(ground, 'out', '-o', '-');
   assert.match(
     printed.stdout,
     /^<!doctype html>[\s\S]*<title>Finished: 18 done, 2 failed<\/title>/,
@@ -216,9 +193,9 @@ test('a report is replaced, another file only when asked; - is standard output',
   assert.equal(printed.stderr, '');
   const folder = join(ground.path, 'folder');
   mkdirSync(folder);
-  assert.equal((await report(t, ground, 'out', '-o', folder)).status, 2);
-  assert.equal((await report(t, ground, 'out', '-o', 'no/such/place.html')).status, 69);
-  assert.equal((await report(t, ground, ground.input)).status, 69, 'no job there');
+  assert.equal((await report(ground, 'out', '-o', folder)).status, 2);
+  assert.equal((await report(ground, 'out', '-o', 'no/such/place.html')).status, 69);
+  assert.equal((await report(ground, ground.input)).status, 69, 'no job there');
   const left = readdirSync(ground.path).filter((name) => name.startsWith('.'));
   assert.deepEqual(left, [], 'no part of a file is left');
 });

@@ -4,33 +4,25 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { golden } from '../support/golden.ts';
-import { flockstep, makeGround, reportIn, waitUntil } from './cli-helpers.ts';
+import { command } from '../support/command.ts';
+import { flockstep, makeGround, reportIn } from './cli-helpers.ts';
 
-/** Enough to start on a busy machine. */
-const TIME_S = 24;
-
-test('a master whose batch job ends leaves in time, and the other one completes the job', async (context) => {
+// model/time-limits.test.ts checks the moment, and that another master goes on.
+test('a master stops because its batch job ends, and the next one completes the job', async (context) => {
   const ground = makeGround(context, 3);
-  const master = (environment: Record<string, string>) =>
-    flockstep(
-      context,
-      [
-        ...['master', '--join', '--create', '--json', '--workers', '1'],
-        ...['--input', ground.input, '--output', ground.output, '--', ground.patient, '{}'],
-      ],
-      { environment },
-    );
-  const end = `${Math.ceil(Date.now() / 1000) + TIME_S}`;
-  const leaving = master({ SLURM_JOB_ID: '7', SLURM_JOB_END_TIME: end });
-  await waitUntil(() => ground.executions().length === 1, 'the first to work');
-  const staying = master({});
-  await waitUntil(() => ground.executions().length === 2, 'the second to work');
-  const left = reportIn(await leaving.ended);
-  assert.ok(Date.now() < Number(end) * 1000, 'in time');
+  const words = [
+    ...['master', '--join', '--create', '--json', '--workers', '1'],
+    ...['--input', ground.input, '--output', ground.output, '--', ground.patient, '{}'],
+  ];
+  const environment = {
+    SLURM_JOB_ID: '7',
+    SLURM_JOB_END_TIME: `${Math.ceil(Date.now() / 1000) + 10}`,
+  };
+  const left = reportIn(await command(words, { environment }));
   assert.equal(left.exitCode, 75);
-  assert.match(left.error?.message ?? '', /^left in time \(the end of the Slurm job is near\)/);
+  assert.match(left.error?.message ?? '', /in time.*\(the end of the Slurm job is near\)/);
   ground.allow();
-  const done = reportIn(await staying.ended);
+  const done = reportIn(await command(words));
   assert.deepEqual([done.exitCode, done.published, done.failed], [0, 3, 0]);
 });
 
@@ -63,7 +55,7 @@ test('without a device there is one clear line', async (context) => {
   const ground = makeGround(context, 1);
   const words = ['run', '--gpus-per-item', '1', '--input', ground.input, '--output', ground.output];
   const environment = { CUDA_VISIBLE_DEVICES: '' };
-  const end = await flockstep(context, [...words, '--', 'true'], { environment }).ended;
+  const end = await command([...words, '--', 'true'], { environment });
   assert.equal(end.status, 69);
   golden(context, end.stderr);
 });

@@ -4,9 +4,11 @@ import { existsSync, readFileSync, readdirSync, writeFileSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { readResults, type ItemResult } from '../../src/index.ts';
 import { NOT_MEASURED } from '../../src/job/results/measures.ts';
 import { segmentStart } from '../../src/records/segment.ts';
+import { command } from '../support/command.ts';
 import { flockstep, makeGround, waitUntil } from './cli-helpers.ts';
 import { recordsIn, runWords } from './job-files.ts';
 import { sha256 } from '../support/fs.ts';
@@ -26,6 +28,7 @@ const SILENT = 24;
 test('I8: readResults tells how each item ended, while the job runs and after its log was cut', async (t) => {
   const ground = makeGround(t, 0);
   const go = join(ground.path, 'go');
+  const seen = join(ground.path, 'seen');
   const inputs: Readonly<Record<string, string>> = {
     prints: 'echo words',
     accepted: 'exit 10',
@@ -42,6 +45,8 @@ test('I8: readResults tells how each item ended, while the job runs and after it
     t,
     runWords(ground, [
       ...['--shards', '1', '--snapshot-every', '2', '--accept-exit', '10'],
+      // No command starts before the test has seen the beginning of the log.
+      ...['--setup', `until [ -e ${seen} ]; do sleep 0.05; done`],
       ...['--max-attempts', '2', '--', 'sh', '{}'],
     ]),
   );
@@ -53,7 +58,11 @@ test('I8: readResults tells how each item ended, while the job runs and after it
     return existsSync(log) && readdirSync(log).some((name) => segmentStart(name) === 1);
   };
   await waitUntil(() => hasFirst(), 'the log');
-  for (let found = 0; found < SILENT + 4;) {
+  writeFileSync(seen, '');
+  // The job's record is written after its log.
+  const hasRecord = (epoch: string): boolean => existsSync(join(epochs, epoch, 'job.json'));
+  await waitUntil(() => readdirSync(epochs).some(hasRecord), 'the record of the job');
+  for (let found = 0; found < SILENT + 4; await sleep(20)) {
     const during = await resultsOf(ground.output);
     found = during.size;
     for (const [name, { attempts, host }] of during)
@@ -124,10 +133,9 @@ test('--results table: a few files hold the same results, also of items that wer
   const inputs = { prints: 'echo $1', fails: 'echo half; exit 3', silent: ': nothing' };
   for (const [name, text] of Object.entries(inputs)) writeFileSync(join(ground.input, name), text);
   const run = (...words: readonly string[]) =>
-    flockstep(
-      t,
+    command(
       runWords(ground, ['--results', 'table', '--max-attempts', '1', ...words, '--', 'sh', '{}']),
-    ).ended;
+    );
   const lineOf = (path: string | null, item: string): Record<string, unknown> => {
     const lines = readFileSync(join(ground.output, path ?? ''), 'utf8')
       .trimEnd()
@@ -147,10 +155,10 @@ test('--results table: a few files hold the same results, also of items that wer
     const token = words.length === 0 ? 1 : 2;
     assert.equal(lineOf(prints.path, prints.item)['token'], token);
     assert.equal(lineOf(fails.path, fails.item)['reason'], 'exit status 3');
-    const audit = await flockstep(t, [
+    const audit = await command([
       'verify',
       ...[join(ground.output, '.flockstep'), '--output', ground.output],
-    ]).ended;
+    ]);
     assert.equal(audit.status, 0, audit.stdout + audit.stderr);
   }
   const folders = readdirSync(join(ground.output, 'results'));

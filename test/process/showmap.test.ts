@@ -12,7 +12,7 @@ import { missingPrograms, repository } from './targets/support.ts';
 
 const skip = missingPrograms({ 'afl-clang-fast': 'afl++', 'afl-showmap': 'afl++', clang: 'clang' });
 
-const prepare = (t: TestContext, { hangMs = 5_000, parent = tmpdir(), words = ['@@'] } = {}) => {
+const prepare = (t: TestContext, { hangMs = 60_000, parent = tmpdir(), words = ['@@'] } = {}) => {
   const root = mkdtempSync(join(parent, 'flockstep-showmap-'));
   // A directory in /dev/shm may forbid programs.
   const programs = mkdtempSync(join(tmpdir(), 'flockstep-showmap-'));
@@ -72,10 +72,11 @@ test('a batch leaves nothing to the next one, which may be large', { skip }, asy
 
 for (const words of [['@@'], []])
   test(`empty and large inputs are run whole, from ${words[0] ?? 'stdin'}`, { skip }, async (t) => {
-    const { measure } = prepare(t, { words, hangMs: 500 });
+    const { measure } = prepare(t, { words });
     const large = 'x'.repeat(2 ** 20);
-    const [plain, ...others] = await measure('x', '', `${large}!`, `${large}x`, `H${large}`);
-    assert.deepEqual(others, ['crash', 'crash', plain, 'hang']);
+    const [plain, ...others] = await measure('x', '', `${large}!`, `${large}x`);
+    assert.deepEqual(others, ['crash', 'crash', plain]);
+    assert.deepEqual(await prepare(t, { words, hangMs: 500 }).measure(`H${large}`), ['hang']);
     assert.deepEqual(await measure(''), ['crash']);
   });
 

@@ -8,9 +8,10 @@ import { flockstep, makeGround, waitUntil } from './cli-helpers.ts';
 const numbers = (count: number): string[] => Array.from({ length: count }, (_, at) => `${at}`);
 
 test('one worker starts lines in list order, also after a stop and with a reordered list', async (t) => {
-  const { path: cwd } = makeGround(t, 0);
+  const { path: cwd, allow } = makeGround(t, 0);
   // Quick commands make the master work ahead, and the slow ones among them interrupt that.
-  const script = 'echo $1 >>began; case $1 in *7) sleep 0.08 ;; 60) touch stop; sleep 0.5 ;; esac';
+  const script =
+    'echo $1 >>began; case $1 in *7) sleep 0.08 ;; 60) touch stop; until [ -e go ]; do sleep 0.02; done ;; esac';
   const run = (lines: readonly string[]) => {
     writeFileSync(join(cwd, 'list'), lines.join('\n'));
     const words = ['run', '--workers', '1', '--each-line', 'list'];
@@ -25,6 +26,8 @@ test('one worker starts lines in list order, also after a stop and with a reorde
   const first = run(list);
   await waitUntil(() => existsSync(join(cwd, 'stop')), 'item 60');
   first.child.kill('SIGTERM');
+  await waitUntil(() => first.words().includes('stopping'), 'the request');
+  allow();
   assert.equal((await first.ended).status, 75);
   const done = began();
   assert.deepEqual(done, list.slice(0, done.length));

@@ -12,10 +12,14 @@ import {
   type Ground,
 } from './cli-helpers.ts';
 
+/** 0.txt runs until `ground.allow`, so that the job is not idle before the test has added its files. */
+const FIRST_WAITS =
+  '"$0" "$1"; grep -qx "input 0" "$1" || exit 0; until [ -e "$2/go" ]; do sleep 0.1; done';
+
 const words = (ground: Ground, more: readonly string[]): string[] => [
-  ...['run', '--input', ground.input, '--output', ground.output, '--workers', '1'],
-  ...['--member-ttl', '3', '--json', '--progress', 'none', '--watch', ...more],
-  ...['--', ground.quick, '{}'],
+  ...['run', '--input', ground.input, '--output', ground.output, '--workers', '2'],
+  ...['--json', '--progress', 'none', '--watch', ...more],
+  ...['--', 'sh', '-c', FIRST_WAITS, ground.quick, '{}', ground.path],
 ];
 
 test('I2: two masters: new files become items without a restart, a queue’s once per content', async (t) => {
@@ -30,6 +34,7 @@ test('I2: two masters: new files become items without a restart, a queue’s onc
     writeFileSync(join(queue, `id:00000${index},src:000000`), `queue ${index}\n`);
   await waitUntil(() => ground.executions().length === 9, 'the queue');
   writeFileSync(join(queue, 'id:000006,src:000000'), 'queue 0\n');
+  ground.allow();
   const ended = await run.ended;
   assert.equal(ended.status, 0, ended.stderr);
   assert.equal(reportIn(ended).items, 9, 'the same content is no second item');
@@ -38,6 +43,7 @@ test('I2: two masters: new files become items without a restart, a queue’s onc
 
 test('without --watch-idle it goes on until it is asked to stop', async (t) => {
   const ground = makeGround(t, 1);
+  ground.allow();
   const run = flockstep(t, words(ground, []));
   await waitUntil(() => ground.executions().length === 1, 'the first input');
   await new Promise((wake) => setTimeout(wake, 3_000));
@@ -51,7 +57,10 @@ test('without --watch-idle it goes on until it is asked to stop', async (t) => {
 
 test('P-150 across a change of view: what the dropped watcher found, or would have, appears once', async (t) => {
   const ground = makeGround(t, 8);
-  const run = flockstep(t, words(ground, ['--masters', '2', '--watch-idle', '6']));
+  const run = flockstep(
+    t,
+    words(ground, ['--masters', '2', '--member-ttl', '10', '--watch-idle', '2']),
+  );
   await waitUntil(() => ground.executions().length === 8, 'the first inputs');
   // Found by both, some by the one that goes, and at their end when it does.
   await new Promise((wake) => setTimeout(wake, 2_000));
@@ -61,6 +70,7 @@ test('P-150 across a change of view: what the dropped watcher found, or would ha
   for (let index = 0; index < 12; index++)
     writeFileSync(join(ground.input, `later-${index}`), `later ${index}\n`);
   await waitUntil(() => new Set(ground.executions()).size === 20, 'all of the later ones');
+  ground.allow();
   const ended = await run.ended;
   const report = reportIn(ended);
   assert.equal(report.items, 20, ended.stderr);

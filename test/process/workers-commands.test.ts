@@ -105,11 +105,11 @@ test('what a command leaves behind in its group dies with it', async (t) => {
 
 test('a process that left its group cannot write into the next output', async (t) => {
   const bench = await startPool(t, { leftoverWaitMs: 100 });
+  const escaped = join(bench.directory, 'escaped');
+  // It ends with the directory, so that also a failed test leaves nothing behind.
+  const intruder = `: >${escaped}; while [ -e ${escaped} ]; do echo intruder; sleep 0.01; done`;
   const result = await bench.run(
-    // It ends by itself, so that also a failed test leaves nothing behind.
-    shell(
-      'setsid sh -c "for n in \\$(seq 500); do echo intruder; sleep 0.01; done" & echo mine; sleep 0.05',
-    ),
+    shell(`setsid sh -c '${intruder}' & echo mine; until [ -e ${escaped} ]; do sleep 0.01; done`),
   );
   assert.equal(result.exitStatus, 0);
   assert.equal(result.leftoversKilled, true);
@@ -131,11 +131,11 @@ test('timeout: TERM, and KILL for a grandchild that ignores it', async (t) => {
 });
 
 test('timeout: a group that cleans up within the grace is not killed', async (t) => {
-  const bench = await startPool(t, { killGraceMs: 20_000 });
+  const bench = await startPool(t, { killGraceMs: 60_000 });
   const done = join(bench.directory, 'cleaned');
   // The leader ends at once, its child needs a moment.
   const script = `(trap 'sleep 0.3; : > ${done}; exit 0' TERM; while :; do sleep 0.05; done) & wait`;
-  const result = await bench.run(shell(script), { timeoutMs: 2000 });
+  const result = await bench.run(shell(script), { timeoutMs: 5000 });
   assert.equal(result.timedOut, true);
   assert.ok(existsSync(done));
 });

@@ -42,7 +42,7 @@ const withoutPython = async (directory: string, action: () => Promise<void>): Pr
 const awaitPython = async (bench: Bench): Promise<void> => {
   const parent = async (): Promise<number> =>
     Number(atob((await bench.run(shell('echo $PPID'))).stdoutBase64));
-  for (const end = Date.now() + 20_000; (await parent()) === bench.pool.hostPid;)
+  for (const end = Date.now() + 60_000; (await parent()) === bench.pool.hostPid;)
     if (Date.now() > end) throw new Error('the Python starter did not become ready');
   await waitUntil(() => bench.idle.size === bench.pool.size, 'idle workers');
   bench.results.length = 0;

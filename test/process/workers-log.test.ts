@@ -9,6 +9,7 @@ import { layout } from '../../src/records/layout.ts';
 import { tailOf } from '../../src/records/output-cut.ts';
 import { LogWriter } from '../../src/workers/log-writer.ts';
 import { extractLog, type LogEntry } from '../../src/job/log-reader.ts';
+import { mountsMissing } from '../support/mounts.ts';
 import { itemId, shell, startPool } from './workers-helpers.ts';
 import { temporaryDirectory } from '../support/fs.ts';
 import { waitUntil } from '../support/wait.ts';
@@ -30,14 +31,17 @@ test('executions of one item on two masters, oldest first', async (t) => {
   const first = await startPool(t, { logPath: logOf(directory, 'b'.repeat(32)) });
   const second = await startPool(t, { logPath: logOf(directory, 'a'.repeat(32)) });
   const item = itemId(0xabc);
-  await first.run(shell('echo one; sleep 0.5; echo two >&2; sleep 0.5; echo three'), {
+  // Each line waits until the one before it is in the log, so that it gets a record of its own.
+  const logged = (text: string): string =>
+    `sleep 0.5; until grep -qs '"text":"${text}' ${logOf(directory, 'b'.repeat(32))}; do sleep 0.05; done`;
+  await first.run(shell(`echo one; ${logged('one')}; echo two >&2; ${logged('two')}; echo three`), {
     item,
     token: 1,
     name: 'in/abc',
   });
   await first.run(shell('echo other'), { item: itemId(0xdef), token: 2, name: 'in/def' });
   await second.run(shell('echo again; exit 4'), { item, token: 3, name: 'in/abc' });
-  for (const bench of [first, second]) await bench.pool.shutdown({ seed: item, graceMs: 10_000 });
+  for (const bench of [first, second]) await bench.pool.shutdown({ seed: item, graceMs: 60_000 });
   for (const query of ['in/abc', item, item.slice(0, 63)]) {
     const entries = [...extractLog(directory, EPOCH, query)];
     assert.deepEqual(kinds(entries), [
@@ -65,7 +69,7 @@ test('binary output and characters split by the pipe come back byte for byte', a
   // The first half of a character, a pause beyond the log's flush, and the other half.
   await bench.run(shell("printf 'a\\303'; sleep 0.6; printf '\\251b'"), { item: itemId(1) });
   await bench.run(shell("printf '\\377\\000x'; printf '\\303' >&2"), { item: itemId(2) });
-  await bench.pool.shutdown({ seed: itemId(1), graceMs: 10_000 });
+  await bench.pool.shutdown({ seed: itemId(1), graceMs: 60_000 });
   const split = [...extractLog(directory, EPOCH, itemId(1))];
   assert.equal(output(split, 'stdout').toString(), 'aéb');
   const lines = readFileSync(logOf(directory, 'a'.repeat(32)), 'utf8').split(itemId(2));
@@ -83,7 +87,7 @@ test('each stream is logged up to its bound, and the end record says so', async 
   await bench.run(shell(`yes é | head -c ${more}; yes x | head -c 200000 >&2`), {
     item: itemId(1),
   });
-  await bench.pool.shutdown({ seed: itemId(1), graceMs: 10_000 });
+  await bench.pool.shutdown({ seed: itemId(1), graceMs: 60_000 });
   const entries = [...extractLog(directory, EPOCH, itemId(1))];
   const stdout = output(entries, 'stdout');
   assert.equal(stdout.indexOf('\n[flockstep: '), outputBytesMax - 1, 'cut between characters');
@@ -116,7 +120,7 @@ test('damaged lines are named, a torn last line is not, and nothing else is lost
   const bench = await startPool(t, { logPath: path });
   await bench.run(shell('echo one'), { item: itemId(1) });
   await bench.run(shell('echo two'), { item: itemId(2) });
-  await bench.pool.shutdown({ seed: itemId(1), graceMs: 10_000 });
+  await bench.pool.shutdown({ seed: itemId(1), graceMs: 60_000 });
   const lines = readFileSync(path, 'utf8').split('\n');
   lines.splice(
     3,
@@ -206,16 +210,20 @@ test('records are written in order, and lost ones are counted', async (t) => {
   assert.match(failures[0] ?? '', /ENOSPC/);
 });
 
-test('after a full file system the log goes on, on a line of its own', async (t) => {
-  const directory = temporaryDirectory(t);
-  const mounted = spawnSync('mount', ['-t', 'tmpfs', '-o', 'size=64k', 'tmpfs', directory]);
-  if (mounted.status !== 0) return t.skip('a small tmpfs cannot be mounted here');
-  try {
-    await fillAndGoOn(directory);
-  } finally {
-    spawnSync('umount', [directory]);
-  }
-});
+test(
+  'after a full file system the log goes on, on a line of its own',
+  { skip: mountsMissing },
+  async (t) => {
+    const directory = temporaryDirectory(t);
+    const mounted = spawnSync('mount', ['-t', 'tmpfs', '-o', 'size=64k', 'tmpfs', directory]);
+    assert.equal(mounted.status, 0, String(mounted.stderr));
+    try {
+      await fillAndGoOn(directory);
+    } finally {
+      spawnSync('umount', [directory]);
+    }
+  },
+);
 
 const fillAndGoOn = async (directory: string): Promise<void> => {
   const writer = new LogWriter(join(directory, 'log'), () => {});

@@ -48,7 +48,7 @@ const unreported = (logPath: string): number[] => processesWith(`MARK=${logPath}
 
 test('acknowledgements that are not exact are quarantined and counted, and the exact ones count', async (t) => {
   const { pool, deaths } = await brokenPool(t, 'odd-acks', 2);
-  const outcome = await pool.shutdown({ seed: SEED, graceMs: 20_000 });
+  const outcome = await pool.shutdown({ seed: SEED, graceMs: 60_000 });
   assert.equal(outcome.clean, true);
   assert.deepEqual(outcome.acknowledged, [1, 2]);
   // Four odd ones of each; the repeated ACK of worker 1 is one more, of worker 2 it comes too late.
@@ -59,7 +59,8 @@ test('acknowledgements that are not exact are quarantined and counted, and the e
 
 test('a worker that never acknowledges is pending after the grace', async (t) => {
   const { pool } = await brokenPool(t, 'silent', 2);
-  const outcome = await pool.shutdown({ seed: SEED, graceMs: 300 });
+  // The other worker has to answer within the grace, also on a busy machine.
+  const outcome = await pool.shutdown({ seed: SEED, graceMs: 5_000 });
   assert.deepEqual([outcome.clean, outcome.acknowledged, outcome.pending], [false, [2], [1]]);
 });
 

@@ -1,0 +1,62 @@
+/** Masters with a time limit, such as `--max-time` or the end of a batch job. */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { MasterOptions } from '../../src/master/options.ts';
+import { simulate } from '../../src/sim/index.ts';
+import { putInputs } from '../support/simulated.ts';
+import { outcomeOf, startMaster, startMasters } from './cluster.ts';
+
+const maxTime = { ms: 19_000, why: 'the test says so' };
+const PLAIN = { feedback: false, timeoutMs: 0 };
+
+test('P-179: a master whose time ends leaves before that, and the other one completes the job', () =>
+  simulate({ seed: 1, clients: 2 }, async (world) => {
+    putInputs(world, 3);
+    const [leaving, staying] = startMasters(world, 2, {
+      workers: 1,
+      command: () => ({ durationMs: 2 * maxTime.ms }),
+      options: { ...PLAIN, maxAttempts: 1 },
+      optionsOf: (rank) => (rank === 0 ? { maxTime } : {}),
+    });
+    assert.ok(leaving && staying);
+    const left = outcomeOf(await leaving.exit);
+    assert.ok(world.now < maxTime.ms, `left after ${world.now} ms`);
+    assert.equal(left.exitCode, 75);
+    assert.match(left.error?.message ?? '', /^left in time \(the test says so\)/);
+    const { exitCode, summary } = outcomeOf(await staying.exit);
+    assert.deepEqual([exitCode, summary?.done, summary?.failed], [0, 3, 0]);
+  }));
+
+test('P-169: an item that outlasts whole allocations gets TERM in time, then fails with a remedy', () =>
+  simulate({ seed: 1 }, async (world) => {
+    putInputs(world, 1);
+    const killGraceMs = 6_000;
+    const attempts: (string | undefined)[] = [];
+    const run = async (durationMs: number, more: Partial<MasterOptions> = {}) => {
+      const beganMs = world.now;
+      const { exit } = startMaster(world, {
+        client: 0,
+        options: { ...PLAIN, size: 1, maxTime, killGraceMs, maxInterruptions: 2, ...more },
+        command: (_input, { environment }) => {
+          attempts.push(environment['FLOCKSTEP_ATTEMPT']);
+          return { durationMs };
+        },
+      });
+      const outcome = outcomeOf(await exit);
+      // A simulated command ends at once after TERM, so all of its grace must be left.
+      assert.ok(world.now - beganMs < maxTime.ms - killGraceMs);
+      return outcome;
+    };
+    const first = await run(120_000);
+    assert.deepEqual([first.exitCode, first.summary?.failed], [75, 0]);
+    assert.match(first.error?.message ?? '', /the test says so/);
+    const { summary } = await run(120_000);
+    assert.equal(summary?.failed, 1);
+    assert.match(
+      summary.failedItems[0]?.reason ?? '',
+      /longer than an allocation.*--max-interruptions/,
+    );
+    assert.equal((await run(120_000)).exitCode, 1);
+    assert.equal((await run(10, { retryFailed: true })).exitCode, 0);
+    assert.deepEqual(attempts, ['1', '2', '3']);
+  }));
