@@ -5,14 +5,16 @@ import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 import type { ItemResult } from '../../src/job/results/item-result.ts';
 import { readResults } from '../../src/index.ts';
-import { flockstep, makeGround, waitUntil, type Running } from './cli-helpers.ts';
+import { command } from '../support/command.ts';
+import { flockstep, makeGround, waitUntil, type Ended, type Running } from './cli-helpers.ts';
 import { recordsIn } from './job-files.ts';
 import { processesWith } from '../support/processes.ts';
 
 interface Job {
   readonly path: string;
   readonly output: string;
-  run(flags: readonly string[], script: string): Running;
+  start(flags: readonly string[], script: string): Running;
+  run(flags: readonly string[], script: string): Promise<Ended>;
   ask(...words: string[]): Promise<string>;
   results(): Promise<ItemResult[]>;
 }
@@ -21,15 +23,13 @@ interface Job {
 const makeJob = (t: TestContext): Job => {
   const { path, input, output } = makeGround(t, 1);
   const run = ['run', '--input', input, '--output', output, '--max-attempts', '1'];
+  const options = { cwd: path, environment: { JOB_MARK: path } };
   return {
     path,
     output,
-    run: (flags, script) =>
-      flockstep(t, [...run, ...flags, '--', 'bash', '-c', script], {
-        cwd: path,
-        environment: { JOB_MARK: path },
-      }),
-    ask: async (...words) => (await flockstep(t, [...words, '--output', output]).ended).stdout,
+    start: (flags, script) => flockstep(t, [...run, ...flags, '--', 'bash', '-c', script], options),
+    run: (flags, script) => command([...run, ...flags, '--', 'bash', '-c', script], options),
+    ask: async (...words) => (await command([...words, '--output', output])).stdout,
     async results() {
       const found: ItemResult[] = [];
       for await (const result of readResults({ output })) found.push(result);
@@ -56,20 +56,20 @@ for (const [name, stop] of Object.entries(STOPS))
   test(`a command that exits 0 after ${name} runs again, and has not failed`, async (t) => {
     const job = makeJob(t);
     const flags = ['--accept-exit', 'any', '--feedback'];
-    const running = job.run(flags, EXITS_0_ON_TERM);
+    const running = job.start(flags, EXITS_0_ON_TERM);
     await waitUntil(() => existsSync(join(job.path, 'begun')), 'the command');
     await stop(running, job);
     assert.equal((await running.ended).status, 75, running.words());
     assert.deepEqual(await job.results(), []);
     writeFileSync(join(job.path, 'fast'), '');
-    assert.equal((await job.run(flags, EXITS_0_ON_TERM).ended).status, 0);
+    assert.equal((await job.run(flags, EXITS_0_ON_TERM)).status, 0);
     const [result] = await job.results();
     assert.deepEqual([result?.status, result?.lastLine, result?.attempts], ['done', 'whole', 1]);
   });
 
 test('Ctrl-C lets a running command finish, and it is done', async (t) => {
   const job = makeJob(t);
-  const running = job.run([], ': >begun; until [ -e go ]; do sleep 0.05; done; echo whole');
+  const running = job.start([], ': >begun; until [ -e go ]; do sleep 0.05; done; echo whole');
   await waitUntil(() => existsSync(join(job.path, 'begun')), 'the command');
   process.kill(-(running.child.pid ?? NaN), 'SIGINT');
   await waitUntil(() => running.words().includes('stopping'), 'the request');
@@ -82,7 +82,7 @@ test('Ctrl-C lets a running command finish, and it is done', async (t) => {
 test('a real-time signal fails the item, and stands in its reason and in the job log', async (t) => {
   const job = makeJob(t);
   const flags = ['--accept-exit', 'any', '--joblog', 'joblog'];
-  assert.equal((await job.run(flags, 'kill -35 $$').ended).status, 1);
+  assert.equal((await job.run(flags, 'kill -35 $$')).status, 1);
   const [result] = await job.results();
   assert.deepEqual([result?.status, result?.reason], ['failed', 'ended by signal SIG35']);
   const [, line = ''] = readFileSync(join(job.path, 'joblog'), 'utf8').split('\n');
@@ -95,7 +95,7 @@ test('a command that leaves a daemon is done, and the run, its result and logs s
   // Without output there is no result file, and only the ledger holds the attempt.
   for (const rest of ['echo answer', 'true']) {
     const job = makeJob(t);
-    const ended = await job.run([], `${daemon} ${rest}`).ended;
+    const ended = await job.run([], `${daemon} ${rest}`);
     assert.equal(ended.status, 0, ended.stderr);
     assert.match(ended.stderr, /warning: 0\.txt: the command left processes running/);
     assert.deepEqual(processesWith(`JOB_MARK=${job.path}`), []);
@@ -108,7 +108,7 @@ test('a command that leaves a daemon is done, and the run, its result and logs s
 
 test('output through a process substitution is whole, without a warning', async (t) => {
   const job = makeJob(t);
-  const ended = await job.run(['--print'], 'exec > >(sleep 0.4; cat); echo answer').ended;
+  const ended = await job.run(['--print'], 'exec > >(sleep 0.4; cat); echo answer');
   assert.deepEqual([ended.status, ended.stdout], [0, 'answer\n']);
   assert.doesNotMatch(ended.stderr + (await job.ask('logs', '0.txt')), /killed/);
 });
@@ -119,7 +119,7 @@ const CUT = /\n\[flockstep: \d+ bytes cut \(--max-output\); the last \d+ bytes f
 for (const limit of ['1', '40k', '100k'])
   test(`with --max-output ${limit} every reader shows the cut and the true end`, async (t) => {
     const job = makeJob(t);
-    const printed = await job.run(['--max-output', limit, '--print'], LONG_OUTPUT).ended;
+    const printed = await job.run(['--max-output', limit, '--print'], LONG_OUTPUT);
     assert.equal(printed.status, 0, printed.stderr);
     assert.match(printed.stderr, /stdout had 588.?903 bytes and was cut/);
     assert.match(printed.stderr, /\n100000\nCAUSE\n/);
@@ -138,7 +138,7 @@ for (const limit of ['1', '40k', '100k'])
 for (const flags of [[], ['--max-output', '1k'], ['--max-output', '100k', '--results', 'table']])
   test(`a failure with long output shows its true last line: [${flags.join(' ')}]`, async (t) => {
     const job = makeJob(t);
-    const ended = await job.run(flags, `${LONG_OUTPUT}; exit 3`).ended;
+    const ended = await job.run(flags, `${LONG_OUTPUT}; exit 3`);
     assert.equal(ended.status, 1);
     assert.match(ended.stderr, /CAUSE/);
     assert.equal((await job.results())[0]?.lastLine, 'CAUSE');

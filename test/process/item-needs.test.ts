@@ -5,6 +5,7 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { golden } from '../support/golden.ts';
+import { command } from '../support/command.ts';
 import { flockstep, makeGround, reportIn, waitUntil } from './cli-helpers.ts';
 
 /** Logs its start and end. An item called `held…` waits for the file `go`. */
@@ -27,19 +28,20 @@ const job = (t: TestContext, rows: readonly string[]) => {
     (existsSync(path) ? readFileSync(path, 'utf8').split('\n').slice(0, -1) : []).map((line) =>
       line.split(' '),
     );
-  const start = (words: readonly string[], environment: Record<string, string> = {}) => {
-    const command = ['--json', '--table', 'runs.csv', '--', 'sh', '-c', WORK];
-    return flockstep(t, [...words, ...command], { cwd, environment });
-  };
-  return { start, log, allow, cwd };
+  const rest = ['--json', '--table', 'runs.csv', '--', 'sh', '-c', WORK];
+  const start = (words: readonly string[], environment: Record<string, string>) =>
+    flockstep(t, [...words, ...rest], { cwd, environment });
+  const call = (words: readonly string[], environment: Record<string, string> = {}) =>
+    command([...words, ...rest], { cwd, environment });
+  return { start, call, log, allow, cwd };
 };
 
 const small = (count: number, from = 0): string[] =>
   Array.from({ length: count }, (_, at) => `s${from + at},10M`);
 
 test('P-168: a large item starts before the small ones behind it, and memory is never overbooked', async (t) => {
-  const { start, log } = job(t, [...small(4), 'large,30M', ...small(6, 4)]);
-  const { status, stderr } = await start(['run', ...BY_MEMORY], hostWith(30)).ended;
+  const { call, log } = job(t, [...small(4), 'large,30M', ...small(6, 4)]);
+  const { status, stderr } = await call(['run', ...BY_MEMORY], hostWith(30));
   assert.equal(status, 0, stderr);
   let [used, most] = [0, 0];
   for (const [sign, name] of log()) {
@@ -53,14 +55,14 @@ test('P-168: a large item starts before the small ones behind it, and memory is 
 });
 
 test('P-168: an item that fits no host fails after the others, and a larger host can retry it', async (t) => {
-  const { start, log } = job(t, ['huge,2G', ...small(2)]);
-  const ended = await start(['run', ...BY_MEMORY], hostWith(30)).ended;
+  const { call, log } = job(t, ['huge,2G', ...small(2)]);
+  const ended = await call(['run', ...BY_MEMORY], hostWith(30));
   const report = reportIn(ended);
   assert.deepEqual([report.exitCode, report.failed, report.remaining], [1, 1, 0]);
   assert.equal(log().length, 4);
   golden(t, report.failedItems[0]?.reason ?? '');
   assert.match(ended.stderr, /warning: huge 2G fits no host/);
-  assert.equal((await start(['run', '--retry-failed']).ended).status, 0);
+  assert.equal((await call(['run', '--retry-failed'])).status, 0);
 });
 
 const master = (rank: number): string[] => [
@@ -100,10 +102,10 @@ test('P-168: when the only large host leaves, its items stay open and the job st
 });
 
 test('each command has as many devices to itself as its row says', async (t) => {
-  const { start, log } = job(t, ['a,2', 'b,1', 'c,0', 'd,3', 'e,', 'f,1', 'g,2']);
+  const { call, log } = job(t, ['a,2', 'b,1', 'c,0', 'd,3', 'e,', 'f,1', 'g,2']);
   const devices = [1, 2, 3].map(() => `GPU-${randomUUID()}`).join(',');
   const words = ['run', '--workers', '4', '--gpus-per-item', '{size}'];
-  const ended = await start(words, { CUDA_VISIBLE_DEVICES: devices }).ended;
+  const ended = await call(words, { CUDA_VISIBLE_DEVICES: devices });
   assert.equal(ended.status, 0, ended.stderr);
   const held = new Map<string, string[]>();
   const counts: Record<string, number> = {};
@@ -118,11 +120,11 @@ test('each command has as many devices to itself as its row says', async (t) => 
 });
 
 test('a bad cell or column is refused before any command, with file, line and cause', async (t) => {
-  const { start, log, cwd } = job(t, ['a,1', 'b,2.5']);
+  const { call, log, cwd } = job(t, ['a,1', 'b,2.5']);
   const ends = await Promise.all([
-    start(['run', '--cpus-per-item', '{size}']).ended,
-    start(['run', '--timeout', '{limit}']).ended,
-    flockstep(t, ['run', '--input', 'in', '--timeout', '{size}', '--', 'true'], { cwd }).ended,
+    call(['run', '--cpus-per-item', '{size}']),
+    call(['run', '--timeout', '{limit}']),
+    command(['run', '--input', 'in', '--timeout', '{size}', '--', 'true'], { cwd }),
   ]);
   for (const { status, stderr } of ends) {
     assert.equal(status, 2);
@@ -132,9 +134,9 @@ test('a bad cell or column is refused before any command, with file, line and ca
 });
 
 test('a memory without a unit gets one notice, from a column and from the flag', async (t) => {
-  const { start } = job(t, ['a,1M', 'b,4000', 'c,8000']);
+  const { call } = job(t, ['a,1M', 'b,4000', 'c,8000']);
   const noticesOf = async (memory: string): Promise<string[]> => {
-    const { status, stderr } = await start(['run', '--memory-per-item', memory]).ended;
+    const { status, stderr } = await call(['run', '--memory-per-item', memory]);
     assert.equal(status, 0);
     return stderr.match(/(?:line \d: )?--memory-per-item[^:]*: \d+ has no unit/g) ?? [];
   };

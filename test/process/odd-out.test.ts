@@ -3,18 +3,19 @@ import assert from 'node:assert/strict';
 import { execFileSync, spawnSync } from 'node:child_process';
 import fs from 'node:fs';
 import { join } from 'node:path';
-import { test, type TestContext } from 'node:test';
+import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { collect, CollectionBudget } from '../../src/fs/collect.ts';
-import { flockstep, makeGround, reportIn, waitUntil, type Ground } from './cli-helpers.ts';
+import { command } from '../support/command.ts';
+import { makeGround, reportIn, waitUntil, type Ground } from './cli-helpers.ts';
 
 /** `deep N LEAF` makes N levels of 200 bytes in the working directory, and a file at the bottom. */
 const DEEP = `deep() { n=$(printf 'd%.0s' $(seq 200))
   for _ in $(seq $1); do mkdir $n && cd $n || exit 9; done; echo x >$2; }`;
 
 /** Runs `script` in {out}, with the value as $1 and {out} as $2. */
-const run = (t: TestContext, ground: Ground, script: string, values: string, attempts = 1) =>
-  flockstep(t, [
+const run = (ground: Ground, script: string, values: string, attempts = 1) =>
+  command([
     ...['run', '--output', ground.output, '--json', '--workers', '1'],
     ...['--max-attempts', String(attempts), '--', 'bash', '-c'],
     `${DEEP}\necho "$1" >>'${ground.path}/starts'; cd "$2" || exit 9\n${script}`,
@@ -29,9 +30,9 @@ const stagesIn = ({ output }: Ground): string[] => {
   return fs.readdirSync(root).flatMap((shard) => fs.readdirSync(join(root, shard)));
 };
 
-const exported = async (t: TestContext, { path, output }: Ground, folder = 'exported') => {
+const exported = async ({ path, output }: Ground, folder = 'exported') => {
   const root = join(path, folder);
-  const ended = await flockstep(t, ['results', output, '--done', '--export', root]).ended;
+  const ended = await command(['results', output, '--done', '--export', root]);
   return { ...ended, namesOf: (item: string) => fs.readdirSync(join(root, item)).join(' ') };
 };
 
@@ -45,7 +46,7 @@ test('a tree that cannot be stored fails its item with the reason, and its stage
     link) cd ..; rmdir out; ln -s .. out;;
     good) deep 15 file;;
   esac`;
-  const ended = await run(t, ground, script, 'deep leaf pipe file link good').ended;
+  const ended = await run(ground, script, 'deep leaf pipe file link good');
   assert.equal(ended.status, 1, ended.stderr);
   const { published, failedItems } = reportIn(ended);
   const reasons = new Map(failedItems.map(({ name, reason }) => [name, reason ?? '']));
@@ -59,13 +60,13 @@ test('a tree that cannot be stored fails its item with the reason, and its stage
 
 test('a result whose paths are too long for an export is left out alone', async (t) => {
   const ground = makeGround(t, 0);
-  const ended = await run(t, ground, '[ $1 = deep ] && deep 18 f || echo x >f', 'deep flat').ended;
+  const ended = await run(ground, '[ $1 = deep ] && deep 18 f || echo x >f', 'deep flat');
   assert.equal(ended.status, 0, ended.stderr);
-  const far = await exported(t, ground, Array(3).fill('e'.repeat(200)).join('/'));
+  const far = await exported(ground, Array(3).fill('e'.repeat(200)).join('/'));
   assert.equal(far.status, 1, far.stderr);
   assert.match(far.stderr, /1 result written.*\n.*deep is not exported: .* too long a path/);
   assert.equal(far.namesOf('flat'), 'f stderr stdout');
-  assert.equal((await exported(t, ground)).status, 0);
+  assert.equal((await exported(ground)).status, 0);
 });
 
 test('collecting removes a tree of any depth, also in several parts', async (t) => {
@@ -126,14 +127,17 @@ for (const [how, rest] of [
     const ground = makeGround(t, 0);
     const [began, go] = [join(ground.path, 'began'), join(ground.path, 'go')];
     const script = `echo 1 >first; touch '${began}'; until [ -e '${go}' ]; do sleep 0.02; done; ${rest}`;
-    const running = run(t, ground, script, 'a');
-    await waitUntil(() => fs.existsSync(began), 'the start');
-    fs.rmSync(join(ground.output, '.flockstep-stage'), { recursive: true });
-    fs.writeFileSync(go, '');
-    const ended = await running.ended;
+    const running = run(ground, script, 'a');
+    try {
+      await waitUntil(() => fs.existsSync(began), 'the start');
+      fs.rmSync(join(ground.output, '.flockstep-stage'), { recursive: true });
+    } finally {
+      fs.writeFileSync(go, '');
+    }
+    const ended = await running;
     assert.equal(ended.status, 0, ended.stderr);
     assert.match(ended.stderr, /a runs again: its directory in .flockstep-stage was removed/);
-    assert.equal((await exported(t, ground)).namesOf('a'), 'first second stderr stdout');
+    assert.equal((await exported(ground)).namesOf('a'), 'first second stderr stdout');
   });
 
 test('P-76: long output whose stage is removed is not published in part', async (t) => {
@@ -141,8 +145,7 @@ test('P-76: long output whose stage is removed is not published in part', async 
   const script = `seq 100000; mkdir '${path}/once' || exit 0
     until rm '${output}'/.flockstep-stage/*/*/stdout; do sleep 0.02; done 2>/dev/null`;
   const words = ['run', '--output', output, '--max-attempts', '1', '--print'];
-  const ended = await flockstep(t, [...words, '--', 'sh', '-c', script, 'sh', '{}', ':::', 'a'])
-    .ended;
+  const ended = await command([...words, '--', 'sh', '-c', script, 'sh', '{}', ':::', 'a']);
   assert.equal(ended.status, 0, ended.stderr);
   assert.equal(ended.stdout.split('\n').length, 100_001);
 });
@@ -150,12 +153,12 @@ test('P-76: long output whose stage is removed is not published in part', async 
 test('P-76: a command may replace its {out}; one that removes its stage fails in the end', async (t) => {
   const ground = makeGround(t, 0);
   const script = `cd /; [ $1 = out ] && rm -rf "$2" || rm -rf "\${2%/out}"; mkdir -p "$2"; echo x >"$2/f"`;
-  const ended = await run(t, ground, script, 'out stage', 2).ended;
+  const ended = await run(ground, script, 'out stage', 2);
   assert.equal(ended.status, 1, ended.stderr);
   assert.equal(startsOf(ground), 'out stage stage stage');
   const failures = reportIn(ended).failedItems.map(({ name, reason }) => `${name}: ${reason}`);
   assert.deepEqual(failures, [
     'stage: its directory in .flockstep-stage was removed while the command ran',
   ]);
-  assert.equal((await exported(t, ground)).namesOf('out'), 'f stderr stdout');
+  assert.equal((await exported(ground)).namesOf('out'), 'f stderr stdout');
 });

@@ -7,6 +7,7 @@ import { test, type TestContext } from 'node:test';
 import { FLAGS, type FlagName } from '../../src/cli/flags/flags.ts';
 import { COMMANDS } from '../../src/cli/flags/table.ts';
 import { capture } from '../support/processes.ts';
+import { command as inProcess } from '../support/command.ts';
 import { AgentProcess, agentOptions, workOff } from './agent-helpers.ts';
 import { flockstep, makeGround, waitUntil, type Ended } from './cli-helpers.ts';
 
@@ -46,24 +47,31 @@ const UNREAD = { run: ['steal'], explore: ['steal'], master: ['steal'], top: ['c
 /** The batch script of `submit` hands these to its masters. */
 const OF_MASTERS = COMMANDS.find(({ name }) => name === 'master')?.flags ?? [];
 
-const flagsRead = async (t: TestContext, cwd: string, words: string[]): Promise<string[]> => {
+const linesOf = (name: string): string[] =>
+  (LINES[name] ?? ['--output out']).map((line) => `${name} ${line}`.trim());
+
+const flagsRead = async (t: TestContext, cwd: string, lines: string[]) => {
   const file = join(cwd, 'read.json');
-  const child = spawn(process.execPath, [RECORDER, file, ...words], { cwd, stdio: 'pipe' });
+  const child = spawn(process.execPath, [RECORDER, file, ...lines], { cwd, stdio: 'pipe' });
   t.after(() => child.kill());
   child.stdin.end();
   const { status, stderr } = await capture(child).ended;
-  assert.ok(status === 0 || status === 1 || status === 65, `${words.join(' ')}: ${stderr}`);
-  return JSON.parse(readFileSync(file, 'utf8')) as string[];
+  assert.equal(status, 0, stderr);
+  return JSON.parse(readFileSync(file, 'utf8')) as Record<string, string[]>;
 };
 
 test('each command reads every flag that it accepts', async (t) => {
   const { path: cwd } = makeGround(t, 1);
+  // An agent takes over the streams of its process.
+  const others = COMMANDS.flatMap(({ name }) => (name === 'agent' ? [] : linesOf(name)));
+  const byLine = {
+    ...(await flagsRead(t, cwd, others)),
+    ...(await flagsRead(t, cwd, linesOf('agent'))),
+  };
   const unread: Record<string, readonly FlagName[]> = {};
   for (const { name, flags } of COMMANDS) {
     const read = new Set<string>(name === 'submit' ? OF_MASTERS : []);
-    for (const line of LINES[name] ?? ['--output out'])
-      for (const flag of await flagsRead(t, cwd, `${name} ${line}`.trim().split(' ')))
-        read.add(flag);
+    for (const line of linesOf(name)) for (const flag of byLine[line] ?? []) read.add(flag);
     const missing = flags.filter((flag) => !read.has(flag) && FLAGS[flag].hidden !== true);
     if (missing.length > 0) unread[name] = missing;
   }
@@ -87,7 +95,7 @@ test('an agent watches its inputs and writes tables if it is asked to', async (t
   const names = readdirSync(join(ground.output, 'results'), { recursive: true }).join(' ');
   assert.match(names, /\.jsonl\b/);
   assert.doesNotMatch(names, /\.json\b/);
-  const listed = await flockstep(t, ['results', ground.output, '--columns', 'last']).ended;
+  const listed = await inProcess(['results', ground.output, '--columns', 'last']);
   assert.deepEqual(listed.stdout.trimEnd().split('\n').toSorted(), ['result 1', 'result 2']);
 });
 
@@ -104,13 +112,13 @@ test('FLOCKSTEP_WATCH does not keep an agent from ending', async (t) => {
 });
 
 const sayIn =
-  (t: TestContext, cwd: string) =>
+  (cwd: string) =>
   (line: string): Promise<Ended> =>
-    flockstep(t, line.split(' '), { cwd }).ended;
+    inProcess(line.split(' '), { cwd });
 
 test('an option without effect is named once, and the command goes on', async (t) => {
   const { path } = makeGround(t, 0);
-  const say = sayIn(t, path);
+  const say = sayIn(path);
   const named = async (line: string, text: RegExp): Promise<void> => {
     const { status, stderr } = await say(line);
     assert.equal(status, 0, stderr);
@@ -130,7 +138,7 @@ test('an option without effect is named once, and the command goes on', async (t
 });
 
 test('--dry-run with --json prints one object', async (t) => {
-  const say = sayIn(t, makeGround(t, 0).path);
+  const say = sayIn(makeGround(t, 0).path);
   await say('run --max-attempts 1 -- test good = {} ::: good bad');
   const dry = await say('run --dry-run --json -- test good = {} ::: good bad new');
   assert.deepEqual(JSON.parse(dry.stdout), {

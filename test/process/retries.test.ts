@@ -3,7 +3,8 @@ import assert from 'node:assert/strict';
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
-import { flockstep, makeGround, waitUntil } from './cli-helpers.ts';
+import { command } from '../support/command.ts';
+import { askUntil, flockstep, makeGround, waitUntil } from './cli-helpers.ts';
 
 const HOST = { SLURM_JOB_ID: '1', SLURM_MEM_PER_NODE: '600' };
 
@@ -20,16 +21,18 @@ const jobOf = (t: TestContext) => {
   const { path: cwd, allow } = makeGround(t, 0);
   const start = (flags: string, ...words: string[]) =>
     flockstep(t, [...flags.split(' '), ...words], { cwd, environment: HOST });
-  const printed = async (flags: string): Promise<string> => (await start(flags).ended).stdout;
+  const call = (flags: string, ...words: string[]) =>
+    command([...flags.split(' '), ...words], { cwd, environment: HOST });
+  const printed = async (flags: string): Promise<string> => (await call(flags)).stdout;
   const rows = async (columns: string): Promise<string[]> =>
     (await printed(`results --columns ${columns}`)).trimEnd().replaceAll('\t', ' ').split('\n');
-  return { cwd, allow, start, printed, rows };
+  return { cwd, allow, start, call, printed, rows };
 };
 
 test('items that need 50 MB, 300 MB and too much are done, done at the second attempt, and failed', async (t) => {
-  const { start, printed, rows } = jobOf(t);
+  const { call, printed, rows } = jobOf(t);
   const flags = 'run --memory-per-item 100M,500M --enforce-memory -- python3 -c';
-  const { status, stderr } = await start(flags, TAKE, ':::', '50', '300', '520').ended;
+  const { status, stderr } = await call(flags, TAKE, ':::', '50', '300', '520');
   assert.equal(status, 1, stderr);
   assert.match(stderr, /520: exceeded its memory of 500 MiB \(--memory-per-item\)/);
   assert.deepEqual(await rows('input,status,attempts,cause,memory-per-item'), [
@@ -63,11 +66,11 @@ held = held or b'x' * (30 << 20)
 time.sleep(1.5 if shares else 600)`;
 
 test('the memory of all descendants counts, shared pages once, and all of them are ended', async (t) => {
-  const { start, rows } = jobOf(t);
+  const { call, rows } = jobOf(t);
   const flags = 'run --workers 1 --max-attempts 1 --memory-per-item 100M --enforce-memory -- sh -c';
   // The lock is free only if no process of the item before lives.
   const script = 'flock -w 60 lock true && exec python3 -c "$0" "$1"';
-  await start(flags, script, FORKS, '{}', ':::', 'own', 'shared').ended;
+  await call(flags, script, FORKS, '{}', ':::', 'own', 'shared');
   assert.deepEqual(await rows('input,status,cause'), ['own failed memory', 'shared done -']);
 });
 
@@ -95,11 +98,10 @@ while sys.argv[1] == 'long' and not os.path.exists('go'): time.sleep(0.05)`;
 });
 
 test('a cell gives its item a list, and results name the cause and the last time limit', async (t) => {
-  const { cwd, start, rows } = jobOf(t);
+  const { cwd, call, rows } = jobOf(t);
   const table = 'script,limit\nsleep 600,"0.1s,0.2s"\nexit 3,1h\nexit 75,1h\nkill -SEGV $$,\n';
   writeFileSync(join(cwd, 'runs.csv'), table);
-  await start('run --table runs.csv --timeout {limit} --retry-on 75 -- sh -c', 'eval "$script"')
-    .ended;
+  await call('run --table runs.csv --timeout {limit} --retry-on 75 -- sh -c', 'eval "$script"');
   assert.deepEqual(await rows('attempts,cause,timeout'), [
     '2 timeout 0.2',
     '1 exit 3600',
@@ -109,12 +111,15 @@ test('a cell gives its item a list, and results name the cause and the last time
 });
 
 test('status and why explain a wait, which a stop does not sit out', async (t) => {
-  const { cwd, start, printed } = jobOf(t);
+  const { cwd, start, call, printed } = jobOf(t);
   const run = start('run --retry-delay 1h -- sh -c', 'echo $0 >>starts; exit 3', ':::', 'a');
   const waits = /1 waits for another attempt \(--retry-delay\)/;
   await waitUntil(() => existsSync(join(cwd, 'starts')), 'the first attempt');
-  await waitUntil(async () => waits.test(await printed('status')), 'the wait');
-  const why = await start('why').ended;
+  await askUntil(
+    () => printed('status'),
+    (text) => waits.test(text),
+  );
+  const why = await call('why');
   assert.match(
     why.stdout.replace(/\s+/g, ' '),
     /It waits to try 1 item again \(--retry-delay\): a failed \(exit status 3\) and waits .*, of which .* are left/,
@@ -126,9 +131,8 @@ test('status and why explain a wait, which a stop does not sit out', async (t) =
 });
 
 test('an item whose next value fits no host has the cause memory too', async (t) => {
-  const { start, rows } = jobOf(t);
-  await start('run --memory-per-item 20M,1G --enforce-memory -- python3 -c', TAKE, ':::', '101')
-    .ended;
+  const { call, rows } = jobOf(t);
+  await call('run --memory-per-item 20M,1G --enforce-memory -- python3 -c', TAKE, ':::', '101');
   const [row = ''] = await rows('status,cause,reason');
   assert.match(row, /^failed memory ran out of memory, and now fits no host: it needs 1.0 GiB/);
 });
@@ -142,7 +146,7 @@ def take():
 threading.Thread(target=take).start()
 ctypes.CDLL(None).pthread_exit(None)`;
   const flags = 'run --max-attempts 1 --memory-per-item 100M --enforce-memory -- python3 -c';
-  const { stderr } = await jobOf(t).start(flags, script, ':::', 'a').ended;
+  const { stderr } = await jobOf(t).call(flags, script, ':::', 'a');
   assert.match(stderr, /a: exceeded its memory of 100 MiB/);
 });
 

@@ -1,25 +1,40 @@
-/** Runs a command, and writes the flags whose values it read to a file: node flags-read.js FILE WORD… */
+/**
+ * Runs command lines in turn, and writes for each the flags whose values it read to a file:
+ * node flags-read.js FILE LINE…
+ */
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { perform } from '../../src/cli/answer.ts';
 import { parse } from '../../src/cli/flags/parse.ts';
 
-const [file = '', ...words] = process.argv.slice(2);
-const result = parse(words, {});
-assert.ok(result.kind === 'command');
-const read = new Set<string | symbol>();
-let copied = 0;
-const values = new Proxy(result.parsed.values, {
-  // A spread lists the keys and then gets each value, which is no use of it.
-  ownKeys: (target) => {
-    copied = Reflect.ownKeys(target).length;
-    return Reflect.ownKeys(target);
-  },
-  get: (target, name): unknown => {
-    if (copied > 0) copied -= 1;
-    else read.add(name);
-    return Reflect.get(target, name);
-  },
-});
-process.on('exit', () => writeFileSync(file, JSON.stringify([...read])));
-process.exit(await perform({ ...result.parsed, values }));
+const flagsReadBy = async (line: string): Promise<(string | symbol)[]> => {
+  const result = parse(line.split(' '), {});
+  assert.ok(result.kind === 'command');
+  const read = new Set<string | symbol>();
+  let copied = 0;
+  const values = new Proxy(result.parsed.values, {
+    // A spread lists the keys and then gets each value, which is no use of it.
+    ownKeys: (target) => {
+      copied = Reflect.ownKeys(target).length;
+      return Reflect.ownKeys(target);
+    },
+    get: (target, name): unknown => {
+      if (copied > 0) copied -= 1;
+      else read.add(name);
+      return Reflect.get(target, name);
+    },
+  });
+  const status = await perform({ ...result.parsed, values }).catch((error: unknown) => {
+    // A command may refuse this job after it has read its flags.
+    if (error instanceof Error && 'exitCode' in error) return 1;
+    throw error;
+  });
+  assert.ok([0, 1, 65].includes(status), `${line}: status ${status}`);
+  return [...read];
+};
+
+const [file = '', ...lines] = process.argv.slice(2);
+const flags: Record<string, unknown> = {};
+for (const line of lines) flags[line] = await flagsReadBy(line);
+writeFileSync(file, JSON.stringify(flags));
+process.exit(0);
