@@ -19,6 +19,15 @@ const PROGRAMS = {
   scontrol: '[ "$1" != requeue ] || echo "$2|PENDING|main|N/A|BeginTime" >>queue',
   /** Runs a batch job to its end. */
   begin: 'sed -i "/^$1|/d" queue; SLURM_JOB_ID=$1 exec bash $(sed -n "$1p" submitted)',
+  /** The same, but the queue lists the batch job meanwhile, so that nobody misses a slow master. */
+  'begin-listed': `sed -i "/^$1|/s/PENDING/RUNNING/" queue
+    SLURM_JOB_ID=$1 bash $(sed -n "$1p" submitted); status=$?
+    sed -i "/^$1|/d" queue; exit $status`,
+  /** Warns the master whose process id is in the file `pid`, and waits until it drains. */
+  'warn-master': `read -r master <pid; kill -USR2 $master
+    until grep -rqs '"lifecycle":"draining"' flockstep-out/.flockstep/registers; do
+      kill -0 $master || exit; sleep 0.1
+    done`,
 };
 
 /** Writes the programs into `root`/bin. Returns the environment in which they are found. */

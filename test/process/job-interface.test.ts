@@ -4,6 +4,7 @@ import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { openJob, type EndedResult, type JobInputs } from '../../src/index.ts';
+import { command } from '../support/command.ts';
 import { setUp } from './submit-place.ts';
 import { cliArgv, repository, start } from './targets/support.ts';
 
@@ -88,8 +89,8 @@ test('a program follows a live job, and adds and cancels items within the loop',
   const output = join(root, 'out');
   await assert.rejects(openJob(output), { code: 'E_DIRECTORY' });
   const flags = ['--output', output, '--workers', '2', '--max-attempts', '1'];
-  const command = ['sh', '-c', WORK, 'sh', '{}', '{out}', ':::', 'held', 'first'];
-  const master = start(context, cliArgv(['run', ...flags, '--', ...command]));
+  const work = ['sh', '-c', WORK, 'sh', '{}', '{out}', ':::', 'held', 'first'];
+  const master = start(context, cliArgv(['run', ...flags, '--', ...work]));
   run('until [ -e out/results ]; do sleep 0.1; done');
   const job = await openJob(output);
   for (const inputs of [{}, { value: ['a'] }, { values: [''] }, { values: ['a'], table: 't' }])
@@ -113,7 +114,7 @@ test('a program follows a live job, and adds and cancels items within the loop',
   assert.equal(String(await bad?.stderr()), 'why\n');
   assert.deepEqual([(await job.wait()).exitCode, (await master.ended).status], [1, 1]);
 
-  await start(context, cliArgv(['run', ...flags, '--', ...command.slice(0, -2), 'bad'])).ended;
+  await command(['run', ...flags, '--', ...work.slice(0, -2), 'bad']);
   const selected = [];
   for await (const { name } of job.follow()) selected.push(name);
   assert.deepEqual(selected, ['bad']);

@@ -3,7 +3,7 @@
  * test says so. The real one is in scenarios-slurm.test.ts and slurm-events.test.ts.
  */
 import assert from 'node:assert/strict';
-import { existsSync, writeFileSync } from 'node:fs';
+import { existsSync, utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { openHost, runMaster } from '../../src/index.ts';
@@ -16,31 +16,33 @@ import { missingPrograms, repository } from './targets/support.ts';
 
 const masked = (text: string): string => maskRun(text).replaceAll(/-[0-9a-f]{8}\b/g, '-<id>');
 
-test('submit takes every flag of run, and a wrong line submits and creates nothing', (context) => {
+test('submit takes every flag of run, and a wrong line submits and creates nothing', async (context) => {
   const flagsOf = (name: string) => COMMANDS.find((command) => command.name === name)?.flags ?? [];
   assert.deepEqual(
     flagsOf('run').filter((flag) => !flagsOf('submit').includes(flag)),
     ['masters'],
   );
-  const { root, run, lines } = setUp(context);
+  const { root, run, call, lines } = setUp(context);
+  golden(context, (await call('flockstep submit --input in -- ./absent', 2)).stderr);
   for (const wrong of [
-    '--input in -- ./absent',
     '--table - --cpus-per-item {cores} -- echo {a} <<<a',
     '--input <(ls) --input - -- cat',
     '--table - -- cat {Size} <<<size',
   ])
     golden(context, run(`flockstep submit ${wrong}`, 2).stderr);
-  const { stdout } = run(
-    `FLOCKSTEP_TIMEOUT=9 flockstep submit --dry-run --input in --engine command -- cp {} {out}`,
+  const { stdout } = await call(
+    'flockstep submit --dry-run --input in --engine command -- cp {} {out}',
+    0,
+    { FLOCKSTEP_TIMEOUT: '9' },
   );
   assert.match(stdout, /^#!\/bin\/bash\n/);
-  for (const option of ['--timeout=9', '--engine=command'])
+  for (const option of ['--timeout=9', '--engine=command', '--leave-idle=30'])
     assert.ok(stdout.includes(` ${option} `), option);
   assert.deepEqual([lines('submitted'), existsSync(join(root, 'flockstep-out'))], [[], false]);
 });
 
-test('a queued job: the missing nodes are added, status and why ask once, and wait ends with it', (context) => {
-  const { run, lines } = setUp(context);
+test('a queued job: the missing nodes are added, status and why ask once, and wait ends with it', async (context) => {
+  const { root, run, call, lines } = setUp(context);
   const line = `printf 'x\\ny\\n' | flockstep submit --nodes 3 --each-line - -- sh -c 'echo {} >>ran'`;
   golden(context, masked(run(`export LIMIT=2; ${line}`).stderr));
   assert.equal(lines('queue').length, 2);
@@ -48,58 +50,67 @@ test('a queued job: the missing nodes are added, status and why ask once, and wa
   golden(context, run(line.replace('y', 'z'), 69).stderr);
   assert.equal(lines('queue').length, 3);
   const asked = lines('asked').length;
+  // Readers share only a recent answer, so it must not age while a slow machine runs them.
+  const answer = join(root, 'flockstep-out/.flockstep/submissions/1/queue.json');
+  const renewal = setInterval(() => {
+    if (existsSync(answer)) utimesSync(answer, new Date(), new Date());
+  }, 500).unref();
   for (const command of ['status', 'why']) {
-    const { stdout } = run(`flockstep ${command}`);
+    const { stdout } = await call(`flockstep ${command}`);
     assert.match(stdout, /\b0 running, 3 queued\b/);
     // The length of a measured time decides where its line is broken.
     golden(context, maskRun(stdout.replace(/; the file system answers[^]*/, '')));
   }
-  assert.match(run('flockstep findings').stderr, /^flockstep: no master has begun yet\n$/);
+  assert.match((await call('flockstep findings')).stderr, /^flockstep: no master has begun yet\n$/);
+  clearInterval(renewal);
   assert.ok(lines('asked').length <= asked + 1, 'readers share an answer');
-  run('cp -r flockstep-out copy; flockstep stop --output copy; :');
+  run('cp -r flockstep-out copy');
+  await call('flockstep stop --output copy');
   assert.equal(lines('queue').length, 3, 'the batch jobs do not belong to a copy');
-  const { stdout } = run('flockstep wait --json & begin 2; wait $!');
+  const { stdout } = run('flockstep wait --json & begin-listed 2; wait $!');
   assert.equal((JSON.parse(stdout) as Status).items.done, 2);
   assert.deepEqual([lines('ran').toSorted(), lines('queue')], [['x', 'y'], []]);
   golden(context, run(line).stderr);
   assert.equal(lines('submitted').length, 3);
 });
 
-test('a queued job refuses a line with another command, other options or other inputs', (context) => {
-  const { run, lines } = setUp(context);
-  run(`flockstep submit --input in -- sh -c 'echo first >>ran' {}`);
+test('a queued job refuses a line with another command, other options or other inputs', async (context) => {
+  const { run, call, lines } = setUp(context);
+  await call(`flockstep submit --input in -- sh -c 'echo first >>ran' {}`);
   for (const changed of [
     `--input in -- sh -c 'echo second >>ran' {}`,
     `--input in -- bash -c 'echo first >>ran' {}`,
     `--input in --timeout 9 -- sh -c 'echo first >>ran' {}`,
     `--input in --exclude a -- sh -c 'echo first >>ran' {}`,
   ]) {
-    assert.match(run(`flockstep submit --nodes 2 ${changed}`, 69).stderr, /E_IN_USE/);
+    assert.match((await call(`flockstep submit --nodes 2 ${changed}`, 69)).stderr, /E_IN_USE/);
     assert.equal(lines('submitted').length, 1, changed);
   }
   run('begin 1');
   assert.deepEqual(lines('ran'), ['first', 'first']);
 });
 
-test('a hybrid campaign without items left ends with 75, and the same line resumes it', (context) => {
-  const { run, lines } = setUp(context);
+test('a hybrid campaign without items left ends with 75, and the same line resumes it', async (context) => {
+  const { run, call, lines } = setUp(context);
   const executor = `sh -c 'printf child >"$2/c"' sh {} {out}`;
   const line = `flockstep submit --input in --engine command --afl-sync sync --plateau 2 -- ${executor}`;
-  run(`${line} && begin 1`, 75);
-  assert.match(run('flockstep wait', 75).stderr, / 0 left[^]*kept +1 child[^]*--plateau/);
-  run(line);
+  await call(line);
+  run('begin 1', 75);
+  assert.match((await call('flockstep wait', 75)).stderr, / 0 left[^]*kept +1 child[^]*--plateau/);
+  await call(line);
   assert.equal(lines('submitted').length, 2);
 });
 
-test('all allocations are one run: failed items are retried once, and a late one does nothing', (context) => {
-  const { run, lines } = setUp(context);
+test('all allocations are one run: failed items are retried once, and a late one does nothing', async (context) => {
+  const { run, call, lines } = setUp(context);
   // The first attempt on b makes its master leave.
-  const script =
-    'echo {/} >>ran; [ {/} = b ] && [ -e again ] && rm again && kill -USR2 "$(cat pid)" && sleep 2; false';
+  const script = 'echo {/} >>ran; [ {/} = b ] && [ -e again ] && rm again && warn-master; false';
   const job = `--input in --workers 1 --max-attempts 1 -- sh -c '${script}'`;
-  run(`echo >in/c; flockstep run ${job}`, 1);
-  run('flockstep wait', 1);
-  run(`: >ran; touch again; flockstep submit --retry-failed ${job}`);
+  run('echo >in/c');
+  await call(`flockstep run ${job}`, 1);
+  await call('flockstep wait', 1);
+  run(': >ran; touch again');
+  await call(`flockstep submit --retry-failed ${job}`);
   run('echo $$ >pid; exec begin 1', 75);
   assert.deepEqual(lines('ran'), ['a', 'b']);
   run('begin 1', 1);
@@ -110,25 +121,32 @@ test('all allocations are one run: failed items are retried once, and a late one
   );
 });
 
-test('--max-time holds for all allocations together, and their own ends still count', (context) => {
-  const { run, lines } = setUp(context);
-  run('flockstep submit --nodes 2 --max-time 1h --input in -- sh -c "sleep 60" {}');
-  run('SLURM_JOB_END_TIME=$(($(date +%s) + 6)) begin 1', 75);
+test('--max-time holds for all allocations together, and their own ends still count', async (context) => {
+  const { root, run, call, lines } = setUp(context);
+  const script = '[ ! -e warned ] || exec sleep 600; touch warned; warn-master';
+  await call(
+    `flockstep submit --nodes 2 --workers 1 --max-time 1h --input in -- sh -c '${script}' {}`,
+  );
+  // The time counts from the first view, which a master with seconds left may never found.
+  run('echo $$ >pid; exec begin 1', 75);
+  const squeue = '#!/bin/sh\ncase $* in *%L) echo 1 RUNNING 0:04;; *) cat queue;; esac\n';
+  writeFileSync(join(root, 'bin/squeue'), squeue);
+  assert.match(run('SLURMD_NODENAME=n0 begin 1', 75).stderr, /end of the Slurm job is near/);
   assert.equal(lines('queue').length, 2, 'it is replaced');
   run('touch -d "-2 hours" flockstep-out/.flockstep/submissions/1/views/*; begin 1', 75);
   assert.deepEqual(lines('queue'), []);
-  assert.match(run('flockstep wait', 75).stderr, /--max-time/);
-  run('flockstep gc --retire --unfinished --yes');
+  assert.match((await call('flockstep wait', 75)).stderr, /--max-time/);
+  await call('flockstep gc --retire --unfinished --yes');
   assert.equal(run('ls flockstep-out/.flockstep/submissions').stdout, '1.retired\n');
-  run('flockstep submit --nodes 1 --input in -- true {}');
+  await call('flockstep submit --nodes 1 --input in -- true {}');
   assert.equal(run('ls flockstep-out/.flockstep/submissions').stdout, '1.retired\n2\n');
 });
 
 test(
   'the next allocation resumes the fuzzers of a hybrid campaign',
   { skip: missingPrograms({ 'afl-clang-fast': 'afl++', clang: 'clang' }) },
-  (context) => {
-    const { root, run, lines } = setUp(context);
+  async (context) => {
+    const { root, run, call, lines } = setUp(context);
     // A new instance ends its allocation, and a resumed one stops the campaign.
     const fuzzer = `#!/bin/sh
       cd "$4/../.." || exit
@@ -137,7 +155,7 @@ test(
       exec sleep 80`;
     writeFileSync(join(root, 'bin/afl-fuzz'), fuzzer, { mode: 0o755 });
     run(`echo seed >in/a; afl-clang-fast -o target '${repository}/docs/examples/hybrid/target.c'`);
-    run('flockstep submit --input in --coverage ./target --fuzzers 1 -- true {}');
+    await call('flockstep submit --input in --coverage ./target --fuzzers 1 -- true {}');
     run('begin 1', 75);
     assert.equal(lines('queue').length, 1, 'it is replaced, although no item is left');
     run('begin 1', 75);
@@ -147,42 +165,46 @@ test(
   },
 );
 
-test('wait ends when the batch jobs are gone without a trace', (context) => {
-  const { run } = setUp(context);
-  run('flockstep submit --input in -- cat; : >queue');
-  assert.match(run('flockstep wait', 69).stderr, /no allocation is left.*E_BATCH/);
+test('wait ends when the batch jobs are gone without a trace', async (context) => {
+  const { run, call } = setUp(context);
+  await call('flockstep submit --input in -- cat');
+  run(': >queue');
+  assert.match((await call('flockstep wait', 69)).stderr, /no allocation is left.*E_BATCH/);
 });
 
-test('when the work is done, the batch job of a dead node is cancelled too', (context) => {
-  const { run, lines } = setUp(context);
-  run('flockstep submit --nodes 2 --input in -- cat; sed -i s/PENDING/RUNNING/ queue; begin 1');
+test('when the work is done, the batch job of a dead node is cancelled too', async (context) => {
+  const { run, call, lines } = setUp(context);
+  await call('flockstep submit --nodes 2 --input in -- cat');
+  run('sed -i s/PENDING/RUNNING/ queue; begin 1');
   assert.deepEqual(lines('queue'), []);
 });
 
 /** With this before `begin`, every file system appears as Lustre with local locks. */
 const LOCALFLOCK = `NODE_OPTIONS=--import=${join(import.meta.dirname, 'targets/localflock.js')}`;
 
-test('a node with local locks leaves the job to the others, and is named', (context) => {
-  const { run, lines } = setUp(context);
+test('a node with local locks leaves the job to the others, and is named', async (context) => {
+  const { run, call, lines } = setUp(context);
   const refusal = /host \S+ may not begin a job[^]*\(localflock\)/;
-  run(`flockstep submit --nodes 2 --input in -- sh -c 'echo {/} >>ran'`);
+  await call(`flockstep submit --nodes 2 --input in -- sh -c 'echo {/} >>ran'`);
   assert.match(run(`${LOCALFLOCK} begin 1`, 65).stderr, refusal);
   assert.deepEqual([lines('ran'), lines('queue').length], [[], 1]);
   for (const command of ['status', 'why'])
-    assert.match(run(`flockstep ${command}`).stdout, refusal);
+    assert.match((await call(`flockstep ${command}`)).stdout, refusal);
   const untilWarned = 'until grep -q warning waited; do sleep 0.1; done';
-  run(`flockstep wait 2>waited & ${untilWarned}; begin 2; wait $!`);
+  run(`flockstep wait 2>waited & ${untilWarned}; begin-listed 2; wait $!`);
   assert.match(lines('waited').join(), refusal);
   assert.deepEqual(lines('ran').toSorted(), ['a', 'b']);
 });
 
-test('if all nodes have local locks the job ends with 65, but one node or names work', (context) => {
-  const { run } = setUp(context);
-  run(`flockstep submit --nodes 2 --input in -- cat; ${LOCALFLOCK} begin 1`, 65);
+test('if all nodes have local locks the job ends with 65, but one node or names work', async (context) => {
+  const { run, call } = setUp(context);
+  await call('flockstep submit --nodes 2 --input in -- cat');
+  run(`${LOCALFLOCK} begin 1`, 65);
   run(`${LOCALFLOCK} begin 2`, 65);
-  assert.match(run('flockstep wait', 65).stderr, /--lock names.*localflock/);
-  run(`flockstep submit --input in -- cat; ${LOCALFLOCK} begin 3`);
-  run(`flockstep submit --nodes 2 --lock names --input in --output other -- cat`);
+  assert.match((await call('flockstep wait', 65)).stderr, /--lock names.*localflock/);
+  await call('flockstep submit --input in -- cat');
+  run(`${LOCALFLOCK} begin 3`);
+  await call('flockstep submit --nodes 2 --lock names --input in --output other -- cat');
   run(`${LOCALFLOCK} begin 4`);
 });
 
@@ -197,64 +219,72 @@ test('a master that may not found a view leaves none behind', async (context) =>
   assert.deepEqual([error?.code, run('ls out/.flockstep/views').stdout], ['E_INTERRUPTED', '']);
 });
 
-test('a queued job takes a pause and added items before its first master, and stop cancels the rest', (context) => {
-  const { run, lines } = setUp(context);
-  run(`flockstep submit --nodes 2 --input in --workers 1 -- sh -c 'echo {/} >>ran'`);
-  golden(
-    context,
-    run('mkdir more; echo >more/c; flockstep add --input more; flockstep pause').stdout,
-  );
-  assert.match(run('flockstep status').stdout, /waits for allocations; paused until/);
-  run('begin 1; flockstep stop');
+test('a queued job takes a pause and added items before its first master, and stop cancels the rest', async (context) => {
+  const { run, call, lines } = setUp(context);
+  await call(`flockstep submit --nodes 2 --input in --workers 1 -- sh -c 'echo {/} >>ran'`);
+  run('mkdir more; echo >more/c');
+  const added = await call('flockstep add --input more');
+  const paused = await call('flockstep pause');
+  golden(context, added.stdout + paused.stdout);
+  assert.match((await call('flockstep status')).stdout, /waits for allocations; paused until/);
+  run('begin 1');
+  await call('flockstep stop');
   assert.deepEqual([lines('ran'), lines('queue'), lines('submitted').length], [[], [], 2]);
-  run(`flockstep submit --input in --workers 1 -- sh -c 'echo {/} >>ran'; begin 3`);
+  await call(`flockstep submit --input in --workers 1 -- sh -c 'echo {/} >>ran'`);
+  run('begin 3');
   assert.deepEqual(lines('ran').toSorted(), ['a', 'b', 'c']);
 });
 
-test('a queued job refuses an added row whose need cannot be read', (context) => {
-  const { run } = setUp(context);
-  run(
-    `printf 'name,limit\\na,1h\\n' >rows; flockstep submit --table rows --timeout {limit} -- echo '--cpus-per-item={name}'`,
+test('a queued job refuses an added row whose need cannot be read', async (context) => {
+  const { run, call } = setUp(context);
+  run(`printf 'name,limit\\na,1h\\n' >rows`);
+  await call(`flockstep submit --table rows --timeout {limit} -- echo '--cpus-per-item={name}'`);
+  run(`printf 'name,limit\\nb,soon\\n' >bad; printf 'name,limit\\nb,2h\\n' >good`);
+  assert.match(
+    (await call('flockstep add --table bad', 2)).stderr,
+    /\{limit\}: "soon" .*\[E_USAGE\]\n$/,
   );
-  const add = (row: string): string =>
-    run(`printf 'name,limit\\n${row}\\n' >more; flockstep add --table more 2>&1; echo "exit $?"`)
-      .stdout;
-  assert.match(add('b,soon'), /\{limit\}: "soon" .*\[E_USAGE\]\nexit 2/);
-  assert.match(add('b,2h'), /1 item added[^]*exit 0/);
+  assert.match((await call('flockstep add --table good')).stdout, /1 item added/);
 });
 
-test('an item that fits no host keeps no idle node, and has none recalled', (context) => {
-  const { run, lines } = setUp(context);
-  const script = 'echo >>ran; for i in $(seq 300); do [ -e left ] && exit; sleep 0.2; done; false';
-  run(`printf 'name,cpus\\nlong,1\\nhuge,4000\\n' >runs.csv
-    flockstep submit --nodes 2 --leave-idle 1 --output out --max-attempts 1 \
+test('an item that fits no host keeps no idle node, and has none recalled', async (context) => {
+  const { run, call, lines } = setUp(context);
+  const script = 'echo >>ran; for i in $(seq 900); do [ -e left ] && exit; sleep 0.2; done; false';
+  run(`printf 'name,cpus\\nlong,1\\nhuge,4000\\n' >runs.csv`);
+  await call(`flockstep submit --nodes 2 --leave-idle 1 --output out --max-attempts 1 \
       --table runs.csv --cpus-per-item {cpus} -- sh -c '${script}'`);
   // Root recalls a node at most four times --leave-idle after it was given back.
   run(`begin 1 & until [ -s ran ]; do sleep 0.2; done
     begin 2; idle=$?; sleep 5; touch left; wait; exit $idle`);
   assert.equal(lines('submitted').length, 2);
-  golden(context, run('flockstep wait out', 1).stderr);
+  golden(context, (await call('flockstep wait out', 1)).stderr);
 });
 
-test('what was added to a queued job runs after stop and the same line', (context) => {
-  const { run, lines } = setUp(context);
+test('what was added to a queued job runs after stop and the same line', async (context) => {
+  const { run, call, lines } = setUp(context);
   const line = `flockstep submit -- sh -c 'echo {} >>ran' ::: a`;
-  run(`${line} && flockstep add ::: x && flockstep stop && ${line} && begin 2`);
+  await call(line);
+  await call('flockstep add ::: x');
+  await call('flockstep stop');
+  await call(line);
+  run('begin 2');
   assert.deepEqual(lines('ran').toSorted(), ['a', 'x']);
 });
 
-test('a submit after a stop that died once it was stored begins a new submission', (context) => {
-  const { run, lines } = setUp(context);
+test('a submit after a stop that died once it was stored begins a new submission', async (context) => {
+  const { run, call, lines } = setUp(context);
   const line = `flockstep submit -- sh -c 'echo {} >>ran' ::: a`;
-  run(`${line} && ${withRequestFault('dies-after-link')} flockstep stop; [ $? = 137 ]`);
-  run(`${line} && begin 2`);
+  await call(line);
+  run(`${withRequestFault('dies-after-link')} flockstep stop; [ $? = 137 ]`);
+  await call(line);
+  run('begin 2');
   assert.deepEqual([lines('ran'), lines('queue')], [['a'], []]);
 });
 
-test('a stop leaves a submission alone that is made while it waits', (context) => {
-  const { root, run, lines } = setUp(context);
+test('a stop leaves a submission alone that is made while it waits', async (context) => {
+  const { root, run, call, lines } = setUp(context);
   const line = `flockstep submit -- sh -c 'echo {} >>ran' ::: a`;
-  run(line);
+  await call(line);
   // The stop's own call of scancel is the moment between its two cancellations.
   const scancel = `#!/bin/sh\n: >queue; mv bin/scancel.real bin/scancel; ${line}\n`;
   writeFileSync(join(root, 'bin/scancel.first'), scancel, { mode: 0o755 });
@@ -262,7 +292,7 @@ test('a stop leaves a submission alone that is made while it waits', (context) =
   // Like the real one, this squeue lists only the batch jobs of one name.
   const squeue = `#!/bin/sh\n[ -e name ] || echo "$*" >name; [ "$*" = "$(cat name)" ] && sed '/^2|/d' queue || cat queue\n`;
   writeFileSync(join(root, 'bin/squeue'), squeue);
-  run('flockstep stop --now');
+  await call('flockstep stop --now');
   assert.equal(lines('queue').length, 1);
   run('begin 2');
   assert.deepEqual(lines('ran'), ['a']);
