@@ -87,8 +87,11 @@ test('root writes its requests as the owner of the job', async (t) => {
       join(job.path, name),
     );
   for (const path of [job.path, ...files()]) chownSync(path, 65_534, 65_534);
-  await job.ask('add ::: x');
-  await job.ask('stop');
+  // Each command changes the user of its process for good.
+  for (const words of [['add', ':::', 'x'], ['stop']]) {
+    const { status, stderr } = await job.start(words).ended;
+    assert.equal(status, 0, stderr);
+  }
   assert.deepEqual(
     files().filter((path) => statSync(path).uid !== 65_534),
     [],

@@ -90,7 +90,7 @@ test('`stop` waits only for the short TTL of a stopped process, which still obey
   master.child.kill('SIGSTOP');
   t.after(() => master.child.kill('SIGCONT'));
   job.allow();
-  assertConfirmed(await job.start(['stop', '--answer-timeout', '20', '--json']).ended, false);
+  assertConfirmed(await job.call('stop --answer-timeout 1h --json'), false);
   master.child.kill('SIGCONT');
   assert.equal((await master.ended).status, 75);
   assert.equal(job.began().length, 1);

@@ -31,7 +31,8 @@ test('requests on a full disk', { skip: mountsMissing }, async (t) => {
   if (disk === null) return;
   const [output, saved, filler] = [join(disk, 'out'), join(job.path, 'saved'), join(disk, 'fill')];
   const options = `master --join --create --shards 4 --workers 1 --output ${output}`;
-  const work = () => job.start([...options.split(' '), '--', 'sh', 'work.sh', '{}', ':::', ...OWN]);
+  const line = `${options} -- sh work.sh {} ::: ${OWN.join(' ')}`;
+  const work = () => job.start(line.split(' '));
   const first = work();
   await job.untilBegun(1);
   await job.ask(`stop --now ${output}`);
@@ -47,7 +48,7 @@ test('requests on a full disk', { skip: mountsMissing }, async (t) => {
     const { bavail, bsize } = statfsSync(disk);
     writeFileSync(filler, Buffer.alloc((bavail - blocks) * bsize));
     const [command = '', ...rest] = request.split(' ');
-    const { status } = await job.start([command, '--output', output, ...rest]).ended;
+    const { status } = await job.call([command, '--output', output, ...rest].join(' '));
     rmSync(filler);
     return status;
   };
@@ -60,7 +61,7 @@ test('requests on a full disk', { skip: mountsMissing }, async (t) => {
         const status = await askWith(request, blocks);
         statuses.add(status);
         assert.ok([0, 1, 75].includes(status ?? -1), `${blocks} free blocks: exit ${status}`);
-        await work().ended;
+        await job.call(line);
         const expected = status === 75 ? OWN : runs;
         assert.deepEqual(started().toSorted(), expected, `${blocks} free blocks: exit ${status}`);
       }

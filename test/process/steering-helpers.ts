@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
+import { command } from '../support/command.ts';
 import { flockstep, makeGround, waitUntil, type Ended, type Running } from './cli-helpers.ts';
 
 type Options = NonNullable<Parameters<typeof flockstep>[2]>;
@@ -10,12 +11,17 @@ type Options = NonNullable<Parameters<typeof flockstep>[2]>;
 const SCRIPT =
   'echo "$(basename "$1") $$" >>began; echo working; until [ -e go ]; do sleep 0.2; done';
 
+/** `words` are the command of flockstep and its options. */
+const withWork = (words: string): string => `${words} --workers 1 -- sh work.sh {}`;
+
 export const steeredJob = (t: TestContext, inputs: number) => {
   const { path, allow } = makeGround(t, inputs);
   writeFileSync(join(path, 'work.sh'), `${SCRIPT}\n`);
   writeFileSync(join(path, 'began'), '');
   const start = (words: readonly string[], options: Options = {}): Running =>
     flockstep(t, words, { cwd: path, ...options });
+  /** Runs a command to its end, inside this process. */
+  const call = (line: string): Promise<Ended> => command(line.split(' '), { cwd: path });
   /** The inputs and process ids of the commands that have begun. */
   const began = (): { name: string; pid: number }[] =>
     readFileSync(join(path, 'began'), 'utf8')
@@ -28,12 +34,14 @@ export const steeredJob = (t: TestContext, inputs: number) => {
     began,
     start,
     untilBegun: (count: number) => waitUntil(() => began().length >= count, `${count} commands`),
-    /** `words` are the command of flockstep and its options. */
+    call,
     work: (words: string, options: Options = {}): Running =>
-      start([...words.split(' '), '--workers', '1', '--', 'sh', 'work.sh', '{}'], options),
+      start(withWork(words).split(' '), options),
+    /** Like `work`, but inside this process, where no other command can run meanwhile. */
+    workToEnd: (words: string): Promise<Ended> => call(withWork(words)),
     /** Runs a command to its end, checks its exit status, and returns all that it printed. */
     ask: async (line: string, status = 0): Promise<string> => {
-      const ended: Ended = await start(line.split(' ')).ended;
+      const ended = await call(line);
       assert.equal(ended.status, status, `${line}\n${ended.stdout}${ended.stderr}`);
       return `${ended.stdout}${ended.stderr}`.trimEnd();
     },

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { chmodSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { test, type TestContext } from 'node:test';
+import { test } from 'node:test';
 import { portsOf } from '../../src/job/open.ts';
 import type { Status } from '../../src/records/generated/status.ts';
 import { storeStop } from '../../src/steering/store.ts';
@@ -11,8 +11,8 @@ import { openCoordinationDirectory } from '../../src/fs/open.ts';
 import { StoredSubmission } from '../../src/allocations/submission.ts';
 import { resealed } from './bad-input-helpers.ts';
 import { waitUntil } from './cli-helpers.ts';
-import { imitateSlurm } from './imitated-slurm.ts';
 import { steeredJob } from './steering-helpers.ts';
+import { setUp } from './submit-place.ts';
 
 type Job = ReturnType<typeof steeredJob>;
 
@@ -23,7 +23,7 @@ const namesOf = (job: Job): string[] => job.began().map(({ name }) => name);
 const requestsOf = (job: Job): string[] => readdirSync(join(recordsOf(job), 'requests'));
 
 const finish = async (job: Job, line: string, status = 0): Promise<void> => {
-  const ended = await job.work(line).ended;
+  const ended = await job.workToEnd(line);
   assert.equal(ended.status, status, `${line}\n${ended.stderr}`);
 };
 
@@ -63,9 +63,9 @@ test('readers do not call a job done while a stored add waits, and the next run 
   await job.ask('add --input more');
   for (const name of listed()) if (!before.has(name)) rmSync(join(ledger, name));
   const [status, wait, dry] = await Promise.all([
-    job.start(['status', '--json']).ended,
-    job.start(['wait']).ended,
-    job.work('run --input in --dry-run').ended,
+    job.call('status --json'),
+    job.call('wait'),
+    job.workToEnd('run --input in --dry-run'),
   ]);
   assert.equal((JSON.parse(status.stdout) as Status).state, 'resumable');
   assert.equal(wait.status, 75, wait.stderr);
@@ -161,40 +161,19 @@ test('masters of an earlier release take only a stop, and no other request is st
   await job.ask('pause');
 });
 
-const submittedJob = (t: TestContext) => {
-  const job = steeredJob(t, 2);
-  for (const name of ['submitted', 'queue', 'asked']) writeFileSync(join(job.path, name), '');
-  const env = imitateSlurm(job.path);
-  job.allow();
-  const shell = (line: string): number | null =>
-    spawnSync('bash', ['-c', line], { cwd: job.path, env, timeout: 90_000 }).status;
-  const submit = (): void =>
-    assert.equal(shell('flockstep submit --nodes 2 --input in -- sh work.sh {}'), 0);
-  submit();
-  return { job, shell, submit };
-};
-
 test('a stop that is killed at its commit point binds the batch jobs, but not the next submission', async (t) => {
-  const { job, shell, submit } = submittedJob(t);
-  const directory = await openCoordinationDirectory(recordsOf(job));
+  const { root, run, call, lines } = setUp(t);
+  const submit = `flockstep submit --nodes 2 --input in -- sh -c 'echo {/} >>ran'`;
+  await call(submit);
+  const directory = await openCoordinationDirectory(join(root, 'flockstep-out/.flockstep'));
   const submission = (await StoredSubmission.open(directory))?.record.digest;
   await storeStop(portsOf(directory), null, { now: false, submission });
-  shell('begin 1');
-  assert.deepEqual(namesOf(job), []);
-  assert.equal(shell('flockstep wait'), 75);
-  submit();
-  shell('begin 2');
-  assert.deepEqual(namesOf(job), [], 'the second batch job belongs to the stopped submission');
-  assert.equal(shell('begin 3'), 0);
-  assert.deepEqual(namesOf(job).toSorted(), ['0.txt', '1.txt']);
-});
-
-test('submitting again just after such a stop begins a submission that runs', async (t) => {
-  const { job, shell, submit } = submittedJob(t);
-  const directory = await openCoordinationDirectory(recordsOf(job));
-  const submission = (await StoredSubmission.open(directory))?.record.digest;
-  await storeStop(portsOf(directory), null, { now: false, submission });
-  submit();
-  assert.equal(shell('begin "$(tail -n 1 queue | cut -d"|" -f1)"'), 0);
-  assert.deepEqual(namesOf(job).toSorted(), ['0.txt', '1.txt']);
+  run('begin 1; :');
+  assert.deepEqual(lines('ran'), []);
+  await call('flockstep wait', 75);
+  await call(submit);
+  run('begin 2; :');
+  assert.deepEqual(lines('ran'), [], 'the second batch job belongs to the stopped submission');
+  run('begin 3');
+  assert.deepEqual(lines('ran').toSorted(), ['a', 'b']);
 });

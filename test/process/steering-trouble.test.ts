@@ -66,7 +66,7 @@ test('a master that was silent for a while still gets the request', async (t) =>
   run.child.kill('SIGSTOP');
   t.after(() => run.child.kill('SIGCONT'));
   await askUntil(
-    () => job.start(['status']).ended,
+    () => job.call('status'),
     ({ status }) => status === 1,
   );
   const cancel = job.start(['cancel', '0.txt', '--json']);
@@ -92,17 +92,17 @@ test('a job with a cluster key takes requests only with that key', async (t) => 
 test('a run with other input options sets added items aside, and a dry run agrees', async (t) => {
   const job = steeredJob(t, 1);
   job.allow();
-  await job.work('run --input in').ended;
+  await job.workToEnd('run --input in');
   job.makeInputs('more', 'x');
   await job.ask('add --input more');
-  assert.match((await job.work('run --input in --dry-run').ended).stdout, /more\/x/);
+  assert.match((await job.workToEnd('run --input in --dry-run')).stdout, /more\/x/);
   assert.doesNotMatch(
-    (await job.work('run --input in --include *.txt --dry-run').ended).stdout,
+    (await job.workToEnd('run --input in --include *.txt --dry-run')).stdout,
     /more\/x/,
   );
-  assert.equal((await job.work('run --input in --include *.txt').ended).status, 0);
+  assert.equal((await job.workToEnd('run --input in --include *.txt')).status, 0);
   assert.equal(job.began().length, 1);
-  assert.equal((await job.work('run --input in').ended).status, 0);
+  assert.equal((await job.workToEnd('run --input in')).status, 0);
   assert.deepEqual(
     job.began().map(({ name }) => name),
     ['0.txt', 'x'],

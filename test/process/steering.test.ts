@@ -35,7 +35,7 @@ for (const masters of isLong ? [1, 2] : [2])
     assert.equal((await run.ended).status, 75);
 
     job.allow();
-    const again = await job.work('run --input in --retry-failed --json').ended;
+    const again = await job.workToEnd('run --input in --retry-failed --json');
     assert.equal(again.status, 0, again.stderr);
     assert.equal((JSON.parse(again.stdout) as { items: number }).items, masters + 3);
     assert.ok(
@@ -51,7 +51,7 @@ for (const masters of isLong ? [1, 2] : [2])
 test('every command without a master changes the stored job, for the next run', async (t) => {
   const job = steeredJob(t, 1);
   job.allow();
-  assert.equal((await job.work('run --input in').ended).status, 0);
+  assert.equal((await job.workToEnd('run --input in')).status, 0);
   job.makeInputs('more', 'x', 'y');
   for (const line of ['stop', 'add --input more', 'cancel y', 'pause'])
     golden(t, await job.ask(line));
