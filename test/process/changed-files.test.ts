@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { readResults } from '../../src/api/results.ts';
+import { command as inProcess } from '../support/command.ts';
 import { askUntil, flockstep, makeGround } from './cli-helpers.ts';
 
 const jobOn = (t: TestContext) => {
@@ -14,7 +15,7 @@ const jobOn = (t: TestContext) => {
   /** `ran` is what the commands have appended to the file `ran`. */
   const call = async (...words: string[]) => {
     write('ran', '');
-    const ended = await flockstep(t, words, { cwd }).ended;
+    const ended = await inProcess(words, { cwd });
     assert.equal(ended.status, 0, ended.stderr);
     const ran = fs.readFileSync(join(cwd, 'ran'), 'utf8').trim().split('\n').toSorted().join(' ');
     return { ...ended, ran };
@@ -62,7 +63,7 @@ test('a file that a column names counts as it was when its command ended', async
     ...['run', '--table', 'sheet.csv', '--max-attempts', '1', ...more],
     ...['--', 'sh', '-c', script],
   ];
-  assert.equal((await flockstep(t, words(), { cwd }).ended).status, 1);
+  assert.equal((await inProcess(words(), { cwd })).status, 1);
   write('a.dat', 'new');
   fs.utimesSync(join(cwd, 'a.dat'), 1e9, 1e9);
   fs.chmodSync(join(cwd, 'b.dat'), 0o600);

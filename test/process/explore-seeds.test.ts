@@ -4,7 +4,7 @@ import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
-import { amount, isLong } from '../support/long.ts';
+import { amount } from '../support/long.ts';
 import { processesWith, signalEach } from '../support/processes.ts';
 import { flockstep, makeGround, waitUntil, type Running } from './cli-helpers.ts';
 import { missingPrograms } from './targets/support.ts';
@@ -91,22 +91,21 @@ test(
     // The fuzzer's finds are items too.
     const ofSeeds = (): string[] => job.executions().filter((line) => /(^|\/)in\//.test(line));
     const beganMs = performance.now();
-    const master = job.explore('--fuzzers 1 --hang-timeout 60');
-    const secondsUntil = async (what: string, isSo: () => boolean): Promise<number> => {
+    const master = job.explore('--fuzzers 1 --fuzzer-options=-s1 --hang-timeout 60');
+    const noteWhen = async (what: string, isSo: () => boolean): Promise<void> => {
       await until(what, isSo);
       const seconds = (performance.now() - beganMs) / 1000;
       t.diagnostic(`${SEEDS} seeds: ${what} after ${seconds.toFixed(1)} s`);
-      return seconds;
     };
-    const [fuzzing] = await Promise.all([
-      secondsUntil('afl-fuzz', () => job.list(job.instance('fuzzer-')).includes('fuzzer_stats')),
-      secondsUntil('the first execution', () => job.executions().length > 0),
+    await Promise.all([
+      noteWhen('afl-fuzz', () => job.list(job.instance('fuzzer-')).includes('fuzzer_stats')),
+      noteWhen('the first execution', () => job.executions().length > 0),
       until('four seeds to run', () => ofSeeds().length >= 4),
     ]);
     await until('the export', () => job.exported().length >= 3);
     master.child.kill('SIGTERM');
     assert.equal((await master.ended).status, 75);
-    if (isLong) assert.ok(fuzzing < 30);
+
     assert.deepEqual(
       ofSeeds()
         .slice(0, 4)

@@ -3,12 +3,13 @@ import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
-import { flockstep, makeGround } from './cli-helpers.ts';
+import { command } from '../support/command.ts';
+import { makeGround } from './cli-helpers.ts';
 
 const jobOn = (t: TestContext) => {
   const { path: cwd } = makeGround(t, 0);
   const call = async (...words: string[]): Promise<string> => {
-    const { status, stderr } = await flockstep(t, words, { cwd }).ended;
+    const { status, stderr } = await command(words, { cwd });
     assert.equal(status, 0, stderr);
     return stderr;
   };
@@ -125,7 +126,7 @@ test('the files of an interrupted export are named while they are outdated, and 
   const run = (name: string): Promise<string> =>
     call('run', '--rerun', 'changed', '--', 'sh', '-c', `echo {} >{out}/${name}`, ':::', 'a', 'b');
   const status = async (...words: string[]): Promise<number | null> =>
-    (await flockstep(t, words, { cwd: at('..') }).ended).status;
+    (await command(words, { cwd: at('..') })).status;
   await run('old');
   fs.mkdirSync(at('b/stdout'), { recursive: true });
   fs.writeFileSync(at('.flockstep-export'), '');
@@ -146,8 +147,7 @@ test('a relative link out of {out} resolves in an export, and verify sees a file
   await call('results', '--export', 'ex');
   assert.equal(fs.readFileSync(at('a/source'), 'utf8'), 'data\n');
   fs.truncateSync(at('a/large'), 5);
-  const { status, stdout } = await flockstep(t, ['verify', 'flockstep-out'], { cwd: at('..') })
-    .ended;
+  const { status, stdout } = await command(['verify', 'flockstep-out'], { cwd: at('..') });
   assert.equal(status, 1);
   assert.match(stdout, /"large" .* has 5 bytes instead of 2000000/);
 });

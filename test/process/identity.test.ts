@@ -24,7 +24,7 @@ test('files of two input directories are different items, and all stay listed', 
   assert.deepEqual(outcomeOf(await project.run('--input b2')), [0, 'b2/cfg', 'b2/data']);
   const rows = ['b1/cfg same', 'b1/data 1', 'b2/cfg same', 'b2/data 2'];
   assert.deepEqual(await project.results('input,last'), rows);
-  assert.match((await project.start(['logs', 'b1/data']).ended).stdout, /^1$/m);
+  assert.match((await project.ask(['logs', 'b1/data'])).stdout, /^1$/m);
   rmSync(project.at('flockstep-out/.flockstep'), { recursive: true });
   assert.deepEqual(await project.results('input,last'), rows, 'also without the ledger');
 });

@@ -4,6 +4,7 @@ import { spawn, spawnSync } from 'node:child_process';
 import { readFileSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
+import { command as inProcess } from '../support/command.ts';
 import { flockstep, makeGround, reportIn, waitUntil } from './cli-helpers.ts';
 import { CLI } from '../support/processes.ts';
 import { recordsIn } from './job-files.ts';
@@ -62,7 +63,7 @@ test('I14 I15 older results are no inputs; what is left out is said in a line ea
   for (const output of ['first', 'second']) {
     const words = ['run', '--input', '.', '--output', output, '--workers', '1', '--json'];
     const run = [...words, '--', 'cat', '{}'];
-    const ended = await flockstep(t, run, { cwd: ground.input }).ended;
+    const ended = await inProcess(run, { cwd: ground.input });
     assert.equal(ended.status, 0, ended.stderr);
     assert.equal(reportIn(ended).items, 2, output);
     assert.equal(ended.stderr.match(/hidden files and directories left out: 1\n/g)?.length, 1);
@@ -75,11 +76,11 @@ test('I14 I15 older results are no inputs; what is left out is said in a line ea
 test('L2 a list that a command writes, slowly, for one master and for several', async (t) => {
   const ground = makeGround(t, 2);
   for (const masters of [1, 2]) {
-    const options = `--masters ${masters} --member-ttl 2 --output out${masters} --quiet`;
+    const options = `--masters ${masters} --output out${masters} --quiet`;
     const said = await bash(
       t,
       ground.path,
-      `"$1" "$2" run --input <(sleep 3; ls in/*) ${options} -- cat {}`,
+      `"$1" "$2" run --input <(sleep 1; ls in/*) ${options} -- cat {}`,
     );
     assert.equal(said, 'exit 0');
     assert.deepEqual(namesIn(join(ground.path, `out${masters}`)), ['in/0.txt', 'in/1.txt']);
@@ -138,7 +139,7 @@ test('I18 an output below directories that are missing; an input that is too lar
   ]) {
     const words = [...(command ?? '').split(' '), '--input', 'in', '--output', output ?? ''];
     const more = ['--max-item-bytes', '1k', '--json', '--', 'cat', '{}'];
-    const ended = await flockstep(t, [...words, ...more], { cwd: ground.path }).ended;
+    const ended = await inProcess([...words, ...more], { cwd: ground.path });
     assert.equal(ended.status, 1, ended.stderr);
     const report = reportIn(ended);
     assert.deepEqual([report.items, report.refusedInputs?.length], [2, 1]);

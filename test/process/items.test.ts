@@ -30,7 +30,7 @@ const jobOf = ({ output }: Ground): unknown => {
 
 test('I2: equal inputs with names of their own are run each, also those added later', async (t) => {
   const ground = equalInputs(t);
-  const first = await runToEnd(t, ground, TELL);
+  const first = await runToEnd(ground, TELL);
   assert.deepEqual([first.status, first.report.items, first.report.attempts], [0, 5, 5]);
   const results = recordsIn(ground.output, 'results');
   assert.deepEqual(results.map(({ name }) => name ?? '').toSorted(), NAMES);
@@ -44,19 +44,19 @@ test('I2: equal inputs with names of their own are run each, also those added la
   assert.ok(keys.has(sha256('')) && keys.has(sha256(INI)));
 
   writeFileSync(join(ground.input, '4'), '');
-  const later = await runToEnd(t, ground, ['--once-per-content', ...TELL]);
+  const later = await runToEnd(ground, ['--once-per-content', ...TELL]);
   assert.deepEqual([later.status, later.report.items, later.report.attempts], [0, 6, 1]);
   assert.equal((jobOf(ground) as { items: string }).items, 'named', 'a job stays as it began');
 });
 
 test('I2: --once-per-content runs equal inputs once, for the whole life of the job', async (t) => {
   const ground = equalInputs(t);
-  const first = await runToEnd(t, ground, ['--once-per-content', ...TELL]);
+  const first = await runToEnd(ground, ['--once-per-content', ...TELL]);
   assert.deepEqual([first.status, first.report.items, first.report.attempts], [0, 2, 2]);
   const keys = recordsIn(ground.output, 'results').map(({ item }) => item);
   assert.deepEqual(keys, [sha256(INI), sha256('')].toSorted());
   writeFileSync(join(ground.input, '4'), '');
-  const later = await runToEnd(t, ground, TELL);
+  const later = await runToEnd(ground, TELL);
   assert.deepEqual([later.status, later.report.items, later.report.attempts], [0, 2, 0]);
   assert.equal((jobOf(ground) as { items: string }).items, 'content', 'a job stays as it began');
 });
@@ -78,7 +78,7 @@ const endings = ['--timeout', '2', '--max-attempts', '2', '--', 'sh', '-c', ENDS
 test('Z1 I2: with --feedback a crash is a finding, and what it left is adopted once per content', async (t) => {
   const ground = makeGround(t, 0);
   for (const name of ENDINGS) writeFileSync(join(ground.input, name), name);
-  const found = await runToEnd(t, ground, ['--feedback', ...endings, '{}', '{out}']);
+  const found = await runToEnd(ground, ['--feedback', ...endings, '{}', '{out}']);
   const results = new Map(recordsIn(ground.output, 'results').map((each) => [each.content, each]));
   for (const [name, signal] of Object.entries({ abort: 'SIGABRT', segv: 'SIGSEGV' })) {
     const result = results.get(sha256(name));
@@ -108,7 +108,7 @@ test('Z1 I2: with --feedback a crash is a finding, and what it left is adopted o
   assert.deepEqual([found.status, found.report.attempts], [1, 8]);
 
   const output = join(ground.path, 'plain');
-  const plain = await runToEnd(t, { ...ground, output }, [...endings, '{}', '{out}']);
+  const plain = await runToEnd({ ...ground, output }, [...endings, '{}', '{out}']);
   assert.deepEqual([plain.status, plain.report.failed], [1, 4], 'without --feedback as before');
   assert.deepEqual(printedIn(output), {});
   // The silent ones have a record too, because it keeps their files.

@@ -2,11 +2,11 @@
 import assert from 'node:assert/strict';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { TestContext } from 'node:test';
 import type { Report } from '../../src/records/generated/report.ts';
 import type { Result } from '../../src/records/generated/result.ts';
 import { openResult } from '../../src/records/result.ts';
-import { flockstep, reportIn, type Ground } from './cli-helpers.ts';
+import { command } from '../support/command.ts';
+import { reportIn, type Ground } from './cli-helpers.ts';
 
 /** Every record below a folder of the output directory; each must open and stand below its key. */
 export const recordsIn = (
@@ -52,10 +52,9 @@ export const runWords = (
 
 /** `more` are further options and the command. */
 export const runToEnd = async (
-  context: TestContext,
   ground: Pick<Ground, 'input' | 'output'>,
   more: readonly string[],
 ): Promise<Told> => {
-  const ended = await flockstep(context, runWords(ground, more)).ended;
+  const ended = await command(runWords(ground, more));
   return { status: ended.status, report: reportIn(ended), words: ended.stderr };
 };

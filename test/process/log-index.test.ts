@@ -7,7 +7,8 @@ import { test } from 'node:test';
 import { layout } from '../../src/records/layout.ts';
 import { LogWriter } from '../../src/workers/log-writer.ts';
 import { extractLog, IndexedLogs } from '../../src/job/log-reader.ts';
-import { flockstep, makeGround } from './cli-helpers.ts';
+import { command } from '../support/command.ts';
+import { makeGround } from './cli-helpers.ts';
 import { sha256 } from '../support/fs.ts';
 import { CLI } from '../support/processes.ts';
 
@@ -56,7 +57,7 @@ test(
   { skip },
   async (t) => {
     const { input, output, quick } = makeGround(t, 1);
-    await flockstep(t, ['run', '--input', input, '--output', output, '--', quick, '{}']).ended;
+    await command(['run', '--input', input, '--output', output, '--', quick, '{}']);
     const dir = join(output, '.flockstep');
     const [epoch = ''] = readdirSync(join(dir, layout.epochs));
     const log = readdirSync(join(dir, layout.logs(epoch))).find((name) => name.endsWith('.ndjson'));
@@ -112,8 +113,7 @@ test('every attempt is found with a missing, damaged or outdated index', async (
 
 test('an indexed item of an earlier run does not hide a newer one that has not started', async (t) => {
   const { input, output } = makeGround(t, 0);
-  const run = () =>
-    flockstep(t, ['run', '--input', input, '--output', output, '--', 'sh', '{}']).ended;
+  const run = () => command(['run', '--input', input, '--output', output, '--', 'sh', '{}']);
   writeFileSync(join(input, 'kept'), 'seq 20000');
   writeFileSync(join(input, 'edited'), 'echo old');
   await run();
@@ -125,7 +125,7 @@ test('an indexed item of an earlier run does not hide a newer one that has not s
   await run();
   // Without its log, the newer item looks as it does before it starts.
   for (const name of readdirSync(logs)) if (!earlier.includes(name)) rmSync(join(logs, name));
-  assert.match((await flockstep(t, ['logs', output, 'kept']).ended).stdout, /^20000$/m);
-  const edited = await flockstep(t, ['logs', output, 'edited']).ended;
+  assert.match((await command(['logs', output, 'kept'])).stdout, /^20000$/m);
+  const edited = await command(['logs', output, 'edited']);
   assert.deepEqual([edited.status, edited.stdout], [1, '']);
 });

@@ -18,7 +18,8 @@ import { Workspace } from '../../src/workers/children/workspace.ts';
 import { killMarked, processState } from '../../src/workers/command/process-group.ts';
 import { examine } from '../../src/workers/crashes/examine.ts';
 import { reproducingCommand } from '../../src/workers/crashes/reproducing-command.ts';
-import { flockstep, makeGround } from './cli-helpers.ts';
+import { command } from '../support/command.ts';
+import { makeGround } from './cli-helpers.ts';
 import { missingPrograms, repository, scratchDirectory } from './targets/support.ts';
 
 const skip = missingPrograms({ 'afl-clang-fast': 'afl++', 'afl-showmap': 'afl++', clang: 'clang' });
@@ -168,13 +169,13 @@ const prepare = (t: TestContext, seeds: readonly string[], script: string) => {
   for (const seed of seeds) writeFileSync(path(`in/${seed}`), seed);
   writeFileSync(path('executor'), `#!/bin/sh\n${script}\n`, { mode: 0o755 });
   mkdirSync(path('tmp'));
-  const start = (line: string) =>
-    flockstep(t, line.split(' '), {
+  const ask = (line: string) =>
+    command(line.split(' '), {
       cwd: ground.path,
       environment: { TMPDIR: path('tmp'), AFL_I_DONT_CARE_ABOUT_MISSING_CRASHES: '1' },
     });
   const call = async (status: number, line: string) => {
-    const ended = await start(line).ended;
+    const ended = await ask(line);
     assert.equal(ended.status, status, ended.stderr);
     return ended;
   };
@@ -248,7 +249,10 @@ test('a fuzzer has the limit too', { skip }, async (t) => {
   const job = prepare(t, ['x'], '');
   // The first try of the build has an input above the limit too, and would wait for this timeout.
   const flags = `--coverage ${program('fuzzed')} --hang-timeout 3600 --memory-limit 100M`;
-  await job.call(77, `${EXPLORE} ${flags} --fuzzers 1 --stop-on-finding ${EXECUTOR}`);
+  await job.call(
+    77,
+    `${EXPLORE} ${flags} --fuzzers 1 --fuzzer-options=-s1 --stop-on-finding ${EXECUTOR}`,
+  );
   assert.match((await job.bugs()).join(), /^out-of-memory \d+$/);
   const saved = readdirSync(job.path('out/afl'), { recursive: true, encoding: 'utf8' });
   assert.ok(

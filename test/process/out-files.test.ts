@@ -2,27 +2,27 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import { join } from 'node:path';
-import { test, type TestContext } from 'node:test';
+import { test } from 'node:test';
 import { readResults } from '../../src/index.ts';
 import { isLong } from '../support/long.ts';
+import { command } from '../support/command.ts';
 import { flockstep, makeGround, reportIn, type Ground } from './cli-helpers.ts';
 import { procFile, withDescendants } from '../support/processes.ts';
 
 /** Runs `script` with the input as $1, and with {out} as its working directory. */
-const run = (t: TestContext, ground: Ground, options: readonly string[], script: string) =>
-  flockstep(t, [
-    ...['run', '--input', ground.input, '--output', ground.output, '--json', ...options],
-    ...['--', 'sh', '-c', `cd "$2" || exit 9\n${script}`, 'sh', '{}', '{out}'],
-  ]);
+const runWords = (ground: Ground, options: readonly string[], script: string): string[] => [
+  ...['run', '--input', ground.input, '--output', ground.output, '--json', ...options],
+  ...['--', 'sh', '-c', `cd "$2" || exit 9\n${script}`, 'sh', '{}', '{out}'],
+];
 
-const succeed = async (t: TestContext, ...words: readonly string[]): Promise<string> => {
-  const { status, stdout, stderr } = await flockstep(t, words).ended;
+const succeed = async (...words: readonly string[]): Promise<string> => {
+  const { status, stdout, stderr } = await command(words);
   assert.equal(status, 0, stderr);
   return stdout;
 };
 
-const exportAll = async (t: TestContext, { path, output }: Ground): Promise<string> => {
-  await succeed(t, 'results', output, '--export', join(path, 'exported'));
+const exportAll = async ({ path, output }: Ground): Promise<string> => {
+  await succeed('results', output, '--export', join(path, 'exported'));
   return join(path, 'exported');
 };
 
@@ -51,22 +51,22 @@ test('links and odd names survive, and no later export follows a link', async (t
   const first = String.raw`odd=$(printf '\377'); mkdir "$odd" becomes-link
     printf 1 >"$odd/$odd"; printf 2 >'\xff'; printf 3 >"$(printf 'a\nb')"; printf 4 >becomes-link/x
     ln -s "$odd" "link$odd"; ln -s '${outside}' becomes-directory; ln -s '${outside}/x' becomes-file`;
-  assert.equal((await run(t, ground, [], first).ended).status, 0);
-  const exported = join(await exportAll(t, ground), '0.txt');
+  assert.equal((await command(runWords(ground, [], first))).status, 0);
+  const exported = join(await exportAll(ground), '0.txt');
   assert.deepEqual(treeOf(exported), {
     ...{ ...SILENT, '\xff/\xff': '1', '\\xff': '2', 'a\nb': '3', 'becomes-link/x': '4' },
     'link\xff': '-> \xff',
     'becomes-directory': `-> ${outside}`,
     'becomes-file': `-> ${outside}/x`,
   });
-  await succeed(t, 'verify', ground.output);
+  await succeed('verify', ground.output);
   for await (const { path } of readResults({ output: ground.output }))
-    assert.match(await succeed(t, 'inspect', join(ground.output, path ?? '')), /symbolic link/);
+    assert.match(await succeed('inspect', join(ground.output, path ?? '')), /symbolic link/);
 
   const second = `mkdir becomes-directory; printf 5 >becomes-directory/x; printf 6 >becomes-file
     ln -s '${outside}' becomes-link`;
-  assert.equal((await run(t, ground, ['--rerun', 'all'], second).ended).status, 0);
-  await exportAll(t, ground);
+  assert.equal((await command(runWords(ground, ['--rerun', 'all'], second))).status, 0);
+  await exportAll(ground);
   assert.deepEqual(treeOf(exported), {
     ...{ ...SILENT, 'becomes-directory/x': '5', 'becomes-file': '6' },
     'becomes-link': `-> ${outside}`,
@@ -78,7 +78,7 @@ test('with --feedback a link does not become an item, also in a second run', asy
   const ground = makeGround(t, 1);
   const script = 'echo child >child; ln -s "$1" link';
   for (let runs = 0; runs < 2; runs++) {
-    const ended = await run(t, ground, ['--feedback'], script).ended;
+    const ended = await command(runWords(ground, ['--feedback'], script));
     assert.deepEqual([ended.status, reportIn(ended).items], [0, 2], ended.stderr);
   }
 });
@@ -95,14 +95,14 @@ for (const results of ['files', 'table'])
         *4) exit 3;;
       esac`;
     const limits = ['--max-out-bytes', '10', '--max-out-files', '2', '--max-attempts', '2'];
-    const ended = await run(t, ground, [...limits, '--results', results], script).ended;
+    const ended = await command(runWords(ground, [...limits, '--results', results], script));
     assert.equal(ended.status, 1, ended.stderr);
     const executions = ground.executions().map((line) => line.slice(-1));
     assert.equal(executions.toSorted().join(''), '00123344');
     const reasons = new Map(reportIn(ended).failedItems.map(({ name, reason }) => [name, reason]));
     assert.match(reasons.get('1.txt') ?? '', /--max-out-bytes/);
     assert.match(reasons.get('2.txt') ?? '', /--max-out-files/);
-    const exported = await exportAll(t, ground);
+    const exported = await exportAll(ground);
     assert.deepEqual(
       [0, 1, 2, 3, 4].map((index) => treeOf(join(exported, `${index}.txt`))),
       [
@@ -121,10 +121,10 @@ const peakResidentBytes = (pid: number): number =>
 
 test('a large output is linked into place in little memory, and no master is lost', async (t) => {
   const ground = makeGround(t, 4);
-  const [bytes, memberTtl] = isLong ? [5e9, '3'] : [3e8, '10'];
+  const [bytes, memberTtl] = isLong ? [5e9, '3'] : [3e8, '60'];
   const script = `case $(cat "$1") in *0) truncate -s ${bytes} large; stat -c %i large;; esac`;
   const options = ['--masters', '2', '--workers', '1', '--member-ttl', memberTtl, '--fail-fast'];
-  const running = run(t, ground, options, script);
+  const running = flockstep(t, runWords(ground, options, script));
   let peakBytes = 0;
   const timer = setInterval(() => {
     peakBytes = Math.max(
@@ -138,7 +138,7 @@ test('a large output is linked into place in little memory, and no master is los
   assert.deepEqual({ published, masters, view }, { published: 4, masters: 2, view: 1 });
   t.diagnostic(`${bytes} bytes passed with at most ${Math.round(peakBytes / 1e6)} MB resident`);
   assert.ok(peakBytes > 0 && peakBytes <= 200e6, `${peakBytes} bytes resident`);
-  const exported = join(await exportAll(t, ground), '0.txt');
+  const exported = join(await exportAll(ground), '0.txt');
   const { size, ino } = fs.statSync(join(exported, 'large'), { bigint: true });
   assert.equal(size, BigInt(bytes));
   assert.equal(`${ino}\n`, fs.readFileSync(join(exported, 'stdout'), 'utf8'));

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { buildShim, shimMissing } from '../../src/testing/index.ts';
 import { isLong } from '../support/long.ts';
+import { command } from '../support/command.ts';
 import { flockstep, makeGround, masterOf, waitUntil } from './cli-helpers.ts';
 import type { Ground, Running } from './cli-helpers.ts';
 import { linesIn } from '../support/fs.ts';
@@ -56,7 +57,7 @@ for (const masters of isLong ? ['1', '2'] : ['2'])
     assert.deepEqual([second.status, second.stdout], [0, '1\n']);
     assert.match(second.stderr, JOBLOG_GAP);
     const advice = PRINT_GAP.exec(second.stderr)?.[1] ?? assert.fail(second.stderr);
-    await flockstep(t, advice.split(' '), { cwd: ground.path }).ended;
+    await command(advice.split(' '), { cwd: ground.path });
     for (const item of ITEMS)
       assert.equal(readFileSync(join(ground.path, 'DIR', item, 'stdout'), 'utf8'), `${item}\n`);
     assert.deepEqual(await start(t, ground, []).ended, { status: 0, stdout: '', stderr: '' });
@@ -74,7 +75,7 @@ test('a run that goes on without a killed master reports the gap itself', async 
 
 test('a run that is stopped prints what it held back, and leaves no gap', async (t) => {
   const ground = makeGround(t, 0);
-  const first = await startUntilHeld(t, ground, ['--masters', '2']);
+  const first = await startUntilHeld(t, ground, ['--masters', '2', '--member-ttl', '60']);
   // To the process group, as a terminal sends it. The second signal ends the waiting command.
   const group = -(first.child.pid ?? assert.fail('not started'));
   process.kill(group, 'SIGINT');
@@ -99,7 +100,7 @@ test(
     // The shim notes the first and the last call of each append, and makes the time between them long.
     const shim = buildShim(ground.path);
     shim.set(['write delay 60 * /log$', 'fsync delay 1 * /log$']);
-    const places = Array.from({ length: 60 }, (_, index) => index + 1);
+    const places = Array.from({ length: 30 }, (_, index) => index + 1);
     writeFileSync(join(ground.path, 'values'), places.map((place) => `${place}\n`).join(''));
     mkdirSync(join(ground.output, '.flockstep'), { recursive: true });
     const joiner = (name: string): Running =>

@@ -4,6 +4,7 @@ import { createHash } from 'node:crypto';
 import { existsSync, readFileSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { command } from '../support/command.ts';
 import { flockstep, makeGround } from './cli-helpers.ts';
 
 const LONG_BYTES = 3_000_000;
@@ -51,10 +52,10 @@ test('--keep-order prints in the order of the inputs, whoever is quicker', async
   const names = ['a', 'b', 'c', 'd'];
   for (const [index, name] of names.entries())
     writeFileSync(join(ground.input, name), `sleep ${(3 - index) / 5}; echo ${name}`);
-  const { stdout } = await flockstep(t, [
+  const { stdout } = await command([
     ...['run', '--input', ground.input, '--output', ground.output, '--workers', '4'],
     ...['--print', '--keep-order', '--', 'sh'],
-  ]).ended;
+  ]);
   assert.deepEqual(stdout.trimEnd().split('\n'), names);
 });
 
@@ -67,7 +68,7 @@ test('results are listed and exported, also where .flockstep was removed', async
     long: `head -c ${LONG_BYTES} /dev/zero | tr '\\0' a; echo; echo end`,
   };
   for (const [name, text] of Object.entries(scripts)) writeFileSync(join(ground.input, name), text);
-  const run = await flockstep(t, [
+  const run = await command([
     ...[
       'run',
       '--input',
@@ -79,11 +80,10 @@ test('results are listed and exported, also where .flockstep was removed', async
       '--quiet',
     ],
     ...['--', 'sh', '{}', '{out}'],
-  ]).ended;
+  ]);
   assert.equal(run.status, 1, run.stderr);
   const results = async (...words: readonly string[]): Promise<string> => {
-    const { status, stdout, stderr } = await flockstep(t, ['results', ground.output, ...words])
-      .ended;
+    const { status, stdout, stderr } = await command(['results', ground.output, ...words]);
     assert.equal(status, 0, stderr);
     return stdout;
   };
@@ -120,7 +120,7 @@ test('results are listed and exported, also where .flockstep was removed', async
   rmSync(join(target, 'case-2/answer.txt'));
   await results('--export', target);
   assert.equal(read('case-2/answer.txt'), 'x\n', 'what is missing comes back');
-  const refused = await flockstep(t, ['results', ground.output, '--export', ground.input]).ended;
+  const refused = await command(['results', ground.output, '--export', ground.input]);
   assert.equal(refused.status, 2);
 
   rmSync(join(ground.output, '.flockstep'), { recursive: true });

@@ -4,7 +4,8 @@ import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { readResults } from '../../src/index.ts';
-import { flockstep, makeGround } from './cli-helpers.ts';
+import { command } from '../support/command.ts';
+import { makeGround } from './cli-helpers.ts';
 
 const padded = (bytes: number): string => `printf '{"pad":"%0${bytes}d","v":1.50}\\n'`;
 const SCRIPTS: Readonly<Record<string, readonly [string, string | undefined]>> = {
@@ -22,12 +23,12 @@ for (const form of ['files', 'table'])
     const { input, output } = makeGround(t, 0);
     for (const [name, [script]] of Object.entries(SCRIPTS))
       writeFileSync(join(input, name), script);
-    const run = await flockstep(t, [
+    const run = await command([
       ...['run', '--input', input, '--output', output, '--results', form],
       ...['--max-attempts', '1', '--max-output', '200000', '--', 'sh', '{}'],
-    ]).ended;
+    ]);
     assert.equal(run.status, 1, run.stderr);
-    const csv = await flockstep(t, ['results', output, '--csv', '--columns', 'input,v']).ended;
+    const csv = await command(['results', output, '--csv', '--columns', 'input,v']);
     assert.deepEqual(
       csv.stdout.trimEnd().split('\r\n').slice(1).toSorted(),
       Object.entries(SCRIPTS)

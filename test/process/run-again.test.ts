@@ -9,9 +9,9 @@ import { printedIn, recordsIn, runToEnd, runWords } from './job-files.ts';
 test('I3: another command is told, and runs what is left, what has changed, or all', async (t) => {
   const ground = makeGround(t, 3);
   const echo = (word: string): string[] => ['--', 'sh', '-c', `echo ${word}; : "$1"`, 'sh', '{}'];
-  await runToEnd(t, ground, echo('OLD'));
+  await runToEnd(ground, echo('OLD'));
   writeFileSync(join(ground.input, 'new.txt'), 'new');
-  const left = await runToEnd(t, ground, echo('NEW'));
+  const left = await runToEnd(ground, echo('NEW'));
   const told = left.words.split('\n').filter((line) => line.includes('command has changed'));
   assert.equal(told.length, 1, left.words);
   assert.match(told[0] ?? '', /3 finished items keep .*echo OLD.*--rerun changed/);
@@ -19,7 +19,7 @@ test('I3: another command is told, and runs what is left, what has changed, or a
   assert.deepEqual(printedIn(ground.output), mixed);
   assert.deepEqual([left.status, left.report.attempts], [0, 1]);
 
-  const changed = await runToEnd(t, ground, ['--rerun', 'changed', ...echo('NEW')]);
+  const changed = await runToEnd(ground, ['--rerun', 'changed', ...echo('NEW')]);
   assert.deepEqual([changed.status, changed.report.attempts, changed.report.items], [0, 3, 4]);
   const renewed = Object.fromEntries(Object.keys(mixed).map((name) => [name, 'NEW\n']));
   assert.deepEqual(printedIn(ground.output), renewed, 'the newest result');
@@ -29,7 +29,7 @@ test('I3: another command is told, and runs what is left, what has changed, or a
 
 test('I3: --rerun all runs each item once, also when it is interrupted in between', async (t) => {
   const ground = makeGround(t, 4);
-  await runToEnd(t, ground, ['--', ground.quick, '{}']);
+  await runToEnd(ground, ['--', ground.quick, '{}']);
   const more = ['--rerun', 'all', '--workers', '1', '--', ground.patient, '{}'];
   const run = flockstep(t, runWords(ground, more));
   await waitUntil(() => begun(ground) === 1, 'the first one to be run again');
@@ -39,7 +39,7 @@ test('I3: --rerun all runs each item once, also when it is interrupted in betwee
   const interrupted = await run.ended;
   assert.equal(interrupted.status, 75, interrupted.stderr);
   assert.equal(reportIn(interrupted).attempts, 1);
-  const resumed = await runToEnd(t, ground, more);
+  const resumed = await runToEnd(ground, more);
   assert.deepEqual([resumed.status, resumed.report.attempts], [0, 3]);
   const runs = ground.executions().filter((line) => line.startsWith('input'));
   assert.equal(runs.length, 8, 'each twice in all');
@@ -52,7 +52,7 @@ test('I3: results of a job whose state was removed are never taken for those of 
   const program = join(ground.path, 'program.sh');
   const runAs = (release: string): ReturnType<typeof runToEnd> => {
     writeFileSync(program, `release=${release}\n. "$1"\n`);
-    return runToEnd(t, ground, ['--max-attempts', '1', '--', 'sh', program, '{}']);
+    return runToEnd(ground, ['--max-attempts', '1', '--', 'sh', program, '{}']);
   };
   const input = (name: string, first: string, second: string): void =>
     writeFileSync(join(ground.input, name), `case $release in 1) ${first};; 2) ${second};; esac`);
@@ -88,12 +88,12 @@ test('I4: failed items are run again when asked, or when their input was mended'
   const script = `grep -q 0 "$1" && exit 0; echo no; [ -e ${cure} ] || exit 3`;
   const command = ['--', 'sh', '-c', script, 'sh', '{}'];
   const advice = /\.txt: exit status 3: no\n(?:.*\n)*run them again: .*--retry-failed/;
-  const first = await runToEnd(t, ground, ['--max-attempts', '2', ...command]);
+  const first = await runToEnd(ground, ['--max-attempts', '2', ...command]);
   assert.deepEqual([first.status, first.report.failed, first.report.attempts], [1, 2, 5]);
   assert.match(first.words, advice);
 
   writeFileSync(join(ground.input, '1.txt'), '0: mended');
-  const mended = await runToEnd(t, ground, ['--max-attempts', '6', ...command]);
+  const mended = await runToEnd(ground, ['--max-attempts', '6', ...command]);
   assert.deepEqual([mended.status, mended.report.attempts], [1, 1], 'the mended one alone');
   assert.deepEqual(
     mended.report.failedItems.map(({ name }) => name),
@@ -102,10 +102,10 @@ test('I4: failed items are run again when asked, or when their input was mended'
   assert.match(mended.words, advice, 'a higher limit alone runs nothing again');
   assert.deepEqual(printedIn(ground.output, 'failures'), { '2.txt': 'no\n' });
 
-  const again = await runToEnd(t, ground, ['--max-attempts', '3', '--retry-failed', ...command]);
+  const again = await runToEnd(ground, ['--max-attempts', '3', '--retry-failed', ...command]);
   assert.deepEqual([again.status, again.report.attempts], [1, 3], 'with all its attempts');
   writeFileSync(cure, '');
-  const cured = await runToEnd(t, ground, ['--retry-failed', ...command]);
+  const cured = await runToEnd(ground, ['--retry-failed', ...command]);
   assert.deepEqual([cured.status, cured.report.attempts, cured.report.items], [0, 1, 3]);
   assert.deepEqual(printedIn(ground.output, 'failures'), {});
   assert.deepEqual(printedIn(ground.output), { '2.txt': 'no\n' });

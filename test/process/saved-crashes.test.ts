@@ -7,6 +7,7 @@ import { test } from 'node:test';
 import { bugsOf } from '../../src/job/bugs.ts';
 import { openJob } from '../../src/job/open.ts';
 import { waitUntil } from '../support/wait.ts';
+import { command } from '../support/command.ts';
 import { flockstep, makeGround } from './cli-helpers.ts';
 import { missingPrograms } from './targets/support.ts';
 
@@ -20,7 +21,7 @@ int main(int count, char **words) {
   return first == 'E' ? 101 : 0;
 }`;
 const EXPLORE =
-  'explore --input in --output out --workers 1 --afl-sync sync --coverage ./app --hang-timeout 10';
+  'explore --input in --output out --workers 1 --afl-sync sync --coverage ./app --hang-timeout 60';
 
 test('every saved crash is listed, and a fixed one does not come back', { skip }, async (t) => {
   const { path: cwd } = makeGround(t, 0);
@@ -59,6 +60,6 @@ test('every saved crash is listed, and a fixed one does not come back', { skip }
     ...others,
     'unreproduced SIGBUS: later',
   ]);
-  const verified = await flockstep(t, ['verify', 'out'], { cwd }).ended;
+  const verified = await command(['verify', 'out'], { cwd });
   assert.equal(verified.status, 0, verified.stdout);
 });

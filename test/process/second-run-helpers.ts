@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { TestContext } from 'node:test';
+import { command as inProcess } from '../support/command.ts';
 import { flockstep, makeGround, waitUntil, type Ended, type Running } from './cli-helpers.ts';
 import { linesIn } from '../support/fs.ts';
 
@@ -48,19 +49,23 @@ export class Project {
     return flockstep(this.context, words, { cwd: this.path, environment });
   }
 
+  ask(words: readonly string[], environment: Record<string, string> = {}): Promise<Ended> {
+    return inProcess(words, { cwd: this.path, environment });
+  }
+
   ran(): string[] {
     return linesIn(this.at('ran')).toSorted();
   }
 
   /** `options` are separated by blanks. */
   async run(options: string, command: readonly string[] = COMMAND): Promise<Run> {
-    const ended = await this.begin(options, command).ended;
+    const ended = await this.ask(this.prepareRun(options, command));
     return { ...ended, ran: this.ran() };
   }
 
   /** A run with one worker that is stopped during its first command. Returns that command's argument. */
   async stop(options: string, command: readonly string[] = COMMAND): Promise<string> {
-    const run = this.begin(`--workers 1 ${options}`, command, { HOLD: '1' });
+    const run = this.start(this.prepareRun(`--workers 1 ${options}`, command), { HOLD: '1' });
     await waitUntil(() => this.ran().length === 1, 'the first command');
     await waitUntil(() => /found/.test(run.words()), 'the end of the listing');
     run.child.kill('SIGTERM');
@@ -74,20 +79,16 @@ export class Project {
 
   /** The sorted rows of `results`, with blanks between the columns. */
   async results(columns = 'input,status,current', ...more: string[]): Promise<string[]> {
-    const { status, stdout, stderr } = await this.start(['results', '--columns', columns, ...more])
-      .ended;
+    const { status, stdout, stderr } = await this.ask(['results', '--columns', columns, ...more]);
     assert.equal(status, 0, stderr);
     return stdout.replaceAll('\t', ' ').split('\n').slice(0, -1).toSorted();
   }
 
-  private begin(
-    options: string,
-    command: readonly string[],
-    environment: Record<string, string> = {},
-  ): Running {
+  /** Forgets what ran before, and returns the command line. */
+  private prepareRun(options: string, command: readonly string[]): string[] {
     rmSync(this.at('ran'), { force: true });
     const words = options.split(' ').filter((word) => word !== '');
-    return this.start(['run', '--max-attempts', '1', ...words, ...command], environment);
+    return ['run', '--max-attempts', '1', ...words, ...command];
   }
 }
 

@@ -52,7 +52,7 @@ for (const results of ['files', 'table'])
     const options = `--input in --feedback --results ${results}`;
     const grow = ['--', 'sh', 'grow.sh', '{}', '{out}'];
     const words = ['run', '--max-attempts', '1', ...options.split(' '), ...grow];
-    assert.equal((await project.start(words, { STOP: '1' }).ended).status, 1);
+    assert.equal((await project.ask(words, { STOP: '1' })).status, 1);
     const narrowed = `${options} --exclude b --retry-failed`;
     const preview = await project.run(`${narrowed} --dry-run`, grow);
     assert.match(preview.stderr, /4 items: 3 done, 1 would run/);

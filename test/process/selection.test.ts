@@ -18,7 +18,7 @@ test('files that are excluded after a stop do not run, and come back when they a
   const narrowed = await project.run('--input in --exclude *.raw --masters 2');
   assert.deepEqual(outcomeOf(narrowed), [0, 'in/b']);
   assert.match(narrowed.stderr, /all 2 items done.*\n +set aside: 2 open or failed items/);
-  const retired = await project.start(['gc', '--retire', '--yes']).ended;
+  const retired = await project.ask(['gc', '--retire', '--yes']);
   assert.equal(retired.status, 69, 'items that are set aside keep the job from being retired');
   golden(t, retired.stderr);
   assert.deepEqual(outcomeOf(await project.run('--input in')), [0, 'in/x.raw', 'in/y.raw']);
@@ -49,7 +49,7 @@ test('a failure counts only while its input is named', async (t) => {
   assert.deepEqual(outcomeOf(back), [1, 'in/c'], 'an old failure does not count against the limit');
   assert.deepEqual(outcomeOf(await project.run('--input empty')), [0]);
   for (const command of ['why', 'status', 'leases list', 'verify', 'gc']) {
-    const { status, stderr } = await project.start([...command.split(' '), '--json']).ended;
+    const { status, stderr } = await project.ask([...command.split(' '), '--json']);
     assert.equal(status, 0, `${command}: ${stderr}`);
   }
   assert.deepEqual(await project.results('input', '--current'), []);
@@ -70,13 +70,13 @@ test('the result of a file is that of its present content, also of an older one 
       '{out}',
     ];
     ran.push((await project.run('--input in', leaves)).ran.length);
-    await project.start(['results', '--export', 'tree']).ended;
+    await project.ask(['results', '--export', 'tree']);
   }
   assert.deepEqual(ran, [1, 1, 0]);
   assert.deepEqual(readdirSync(project.at('tree/a')), ['one', 'stderr', 'stdout']);
   assert.equal(readFileSync(project.at('tree/a/stdout'), 'utf8'), 'one');
   await project.run('--input more');
-  assert.match((await project.start(['logs', 'a']).ended).stdout, /^one$/m);
+  assert.match((await project.ask(['logs', 'a'])).stdout, /^one$/m);
   assert.deepEqual(await project.results('input,last,current'), ['a one no', 'b other yes']);
 });
 
@@ -86,7 +86,7 @@ test('rows keep their identity when columns move; edited rows and new columns ar
   await run();
   project.write({ 't.csv': 'rate,name\n5,B\n1,A\n' });
   assert.deepEqual(outcomeOf(await run()), [0, 'B5']);
-  const listed = await project.start(['results', '--csv']).ended;
+  const listed = await project.ask(['results', '--csv']);
   assert.match(listed.stdout, /^B 2,B,2,done,.*,no,[^,]*,[^,]*,,,$/m);
   assert.match(listed.stderr, /\b1\b.*--current/);
   golden(t, listed.stderr);
@@ -130,7 +130,7 @@ test('a run that ends while it lists its inputs says "at least", and cannot be c
   const stopped = await project.run('--each-line lines --max-failures 1', ['--', 'false']);
   assert.equal(stopped.status, 75);
   assert.match(stopped.stderr, /at least \d+ left/);
-  const status = await project.start(['status']).ended;
+  const status = await project.ask(['status']);
   assert.match(status.stdout, /at least \d+ left of at least \d+/);
   const refused = await project.run('');
   assert.deepEqual(outcomeOf(refused), [2]);

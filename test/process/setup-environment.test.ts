@@ -8,7 +8,7 @@ import { Neighbours } from '../../src/workers/neighbours.ts';
 import { readChanges, setupArguments } from '../../src/workers/setup-shell.ts';
 import { linesIn, temporaryDirectory } from '../support/fs.ts';
 import { isRunning } from '../support/processes.ts';
-import { flockstep } from './cli-helpers.ts';
+import { command } from '../support/command.ts';
 import { killAllWith, startPool } from './workers-helpers.ts';
 
 const writeProgram = (file: string, script: string): void => {
@@ -113,10 +113,10 @@ test('the program is looked for after the setup, and no variable is stored with 
   writeProgram(join(cwd, 'bin/tool'), 'echo "${#SECRET}"');
   writeFileSync(join(cwd, 'activate'), 'export PATH=$PWD/bin:$PATH SECRET=swordfish\n');
   const words = ['run', '--quiet', '--print', '--setup', 'source ./activate', '--'];
-  const mistyped = await flockstep(t, [...words, 'tolo', ':::', 'a'], { cwd }).ended;
+  const mistyped = await command([...words, 'tolo', ':::', 'a'], { cwd });
   assert.equal(mistyped.status, 2);
   assert.match(mistyped.stderr, /command: tolo is not found in PATH/);
-  const ended = await flockstep(t, [...words, 'tool', ':::', 'a'], { cwd }).ended;
+  const ended = await command([...words, 'tool', ':::', 'a'], { cwd });
   assert.deepEqual([ended.status, ended.stdout], [0, '9\n'], ended.stderr);
   assert.equal(spawnSync('grep', ['-r', 'swordfish', join(cwd, 'flockstep-out')]).status, 1);
 });

@@ -4,6 +4,7 @@ import { existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { golden } from '../support/golden.ts';
+import { command as inProcess } from '../support/command.ts';
 import { flockstep, makeGround, reportIn, type Ended } from './cli-helpers.ts';
 import { recordsIn } from './job-files.ts';
 
@@ -14,38 +15,26 @@ const printedIn = (output: string): string[] =>
 
 const place = (t: TestContext) => {
   const ground = makeGround(t, 0);
+  const options = { cwd: ground.path, environment: { taken: 'before' } };
   const run = (words: readonly string[], stdin?: string): Promise<Ended> =>
-    flockstep(t, ['run', ...words], {
-      cwd: ground.path,
-      environment: { taken: 'before' },
-      ...(stdin === undefined ? {} : { stdin }),
-    }).ended;
+    stdin === undefined
+      ? inProcess(['run', ...words], options)
+      : flockstep(t, ['run', ...words], { ...options, stdin }).ended;
   const file = (name: string, text: string): void => writeFileSync(join(ground.path, name), text);
   return { ...ground, run, file };
 };
 
 test('lines from standard input, with two masters; again only what is new', async (t) => {
   const { run, output } = place(t);
-  const words = [
-    '--each-line',
-    '-',
-    '--masters',
-    '2',
-    '--workers',
-    '1',
-    '--output',
-    'out',
-    '--json',
-  ];
+  const words = ['--each-line', '-', '--workers', '1', '--output', 'out', '--json'];
   const command = [...words, '--', 'sh', '-c', 'echo "$1 $FLOCKSTEP_NAME ${#}"', 'sh'];
-  const first = await run(command, 'a b\r\n\r\nc\r\na b\r\n');
+  const first = await run(['--masters', '2', ...command], 'a b\r\n\r\nc\r\na b\r\n');
   assert.equal(first.status, 0, first.stderr);
   assert.deepEqual(printedIn(output), ['a b a b (2) 1\n', 'a b a b 1\n', 'c c 1\n']);
   const again = await run(command, 'new\na b\nc\na b\n');
   assert.deepEqual([again.status, reportIn(again).attempts], [0, 1], again.stderr);
   assert.deepEqual(printedIn(output).at(-1), 'new new 1\n');
-  const verified = await flockstep(t, ['verify', join(output, '.flockstep'), '--output', output])
-    .ended;
+  const verified = await inProcess(['verify', join(output, '.flockstep'), '--output', output]);
   assert.equal(verified.status, 0, verified.stdout + verified.stderr);
 });
 
@@ -72,9 +61,9 @@ test('the names of built-in properties are ordinary text', async (t) => {
   const ended = await run(['--table', 't.jsonl', '--output', 'out', '--', ...command]);
   assert.equal(ended.status, 0, ended.stderr);
   assert.deepEqual(printedIn(output), ['a b\n', 'toString \n']);
-  const { stdout } = await flockstep(t, ['results', output, '--csv']).ended;
+  const { stdout } = await inProcess(['results', output, '--csv']);
   assert.match(stdout, /__proto__,constructor[^]*,a,b\b/);
-  assert.equal((await flockstep(t, ['completion', 'constructor']).ended).status, 2);
+  assert.equal((await inProcess(['completion', 'constructor'])).status, 2);
 });
 
 test('::: makes all combinations', async (t) => {

@@ -16,6 +16,7 @@ import test from 'node:test';
 import { STDOUT_KEPT_BYTES } from '../../src/records/limits.ts';
 import { cutMarker } from '../../src/records/output-cut.ts';
 import type { OutputSpool } from '../../src/ports/workers.ts';
+import { command } from '../support/command.ts';
 import { flockstep, makeGround } from './cli-helpers.ts';
 import { recordsIn } from './job-files.ts';
 import { itemId, shell, startPool, type Bench } from './workers-helpers.ts';
@@ -178,9 +179,9 @@ test('I9: logs hold 2 MB whole, and say what --max-output has cut', async (t) =>
   const script = 'seq 300000; seq 200000 >&2';
   const logsAfter = async (output: string, more: readonly string[]): Promise<string> => {
     const run = ['run', '--input', ground.input, '--output', output, ...more, '--', 'sh', '-c'];
-    const ended = await flockstep(t, [...run, script]).ended;
+    const ended = await command([...run, script]);
     assert.equal(ended.status, 0, ended.stderr);
-    const logs = await flockstep(t, ['logs', '--output', output, '0.txt']).ended;
+    const logs = await command(['logs', '--output', output, '0.txt']);
     assert.equal(logs.status, 0, logs.stderr);
     return logs.stdout;
   };
@@ -205,8 +206,7 @@ test('I9: logs hold 2 MB whole, and say what --max-output has cut', async (t) =>
   const keptBytes = 1_536_000 + cutMarker(387_359, 65_536).length + 65_536;
   assert.deepEqual([stdout?.bytes, stdout?.file?.bytes], [1_988_895, keptBytes]);
   assert.deepEqual([stderr?.bytes, stderr?.file?.bytes], [1_288_895, 1_288_895]);
-  const json = await flockstep(t, ['logs', '--output', join(ground.path, 'cut'), '0.txt', '--json'])
-    .ended;
+  const json = await command(['logs', '--output', join(ground.path, 'cut'), '0.txt', '--json']);
   const { executions } = JSON.parse(json.stdout) as {
     executions: { host: string; output: object[]; end: { stdout: { truncated: boolean } } }[];
   };
