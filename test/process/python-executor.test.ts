@@ -6,7 +6,7 @@ import { once } from 'node:events';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { after, test, type TestContext } from 'node:test';
+import { after, describe, test, type TestContext } from 'node:test';
 import { environment, FLOCKSTEP } from '../../bench/product.ts';
 import { helperEnvironment } from '../../src/records/helper-environment.ts';
 import { shellWords } from '../../src/words/words.ts';
@@ -18,10 +18,10 @@ import { repository } from './targets/support.ts';
 
 const FOLDER = join(repository, 'test/process/python');
 const SUITES = [
+  'calls.Calls',
   'conformance.Standard',
   'conformance.Flockstep',
   'identity.Identity',
-  'calls.Calls',
   'stored.Stored',
   'interrupted.Interrupted',
 ];
@@ -59,10 +59,12 @@ const runTest = async (context: TestContext, name: string): Promise<void> => {
   assert.equal(child.exitCode, 0, stderr);
 };
 
-for (const suite of SUITES) {
-  const source = readFileSync(join(FOLDER, `${suite.split('.')[0]}.py`), 'utf8');
-  for (const [, name = ''] of source.matchAll(/def test_(\w+)/g))
-    test(`${suite}: ${name.replaceAll('_', ' ')}`, { skip: missingCloudpickle }, (context) =>
-      runTest(context, `${suite}.test_${name}`),
-    );
-}
+describe('the Python package', { concurrency: 3 }, () => {
+  for (const suite of SUITES) {
+    const source = readFileSync(join(FOLDER, `${suite.split('.')[0]}.py`), 'utf8');
+    for (const [, name = ''] of source.matchAll(/def test_(\w+)/g))
+      test(`${suite}: ${name.replaceAll('_', ' ')}`, { skip: missingCloudpickle }, (context) =>
+        runTest(context, `${suite}.test_${name}`),
+      );
+  }
+});

@@ -190,7 +190,7 @@ class Calls(unittest.TestCase):
 
     def test_a_call_that_exits_or_hangs_fails_alone(self):
         def start():
-            time.sleep(0 if lines("started") else 6)
+            time.sleep(0 if lines("started") else options["timeout"] + 1)
             note("started")
 
         def leave():
@@ -198,7 +198,7 @@ class Calls(unittest.TestCase):
             print('{"result": "forged"}')
             os._exit(0)
 
-        options = {"timeout": 5, "max_attempts": 2, "retry_on": "exit"}
+        options = {"timeout": 15, "max_attempts": 2, "retry_on": "exit"}
         with flockstep.Executor(workers=1, initializer=start, **options) as pool:
             self.assertEqual(pool.submit(abs, -1).result(), 1)
             self.assertRaisesRegex(flockstep.CallFailed, "2 attempts", pool.submit(leave).result)
