@@ -6,12 +6,16 @@ import { join } from 'node:path';
 import { publishedResults, repository } from './targets/support.ts';
 import { isLong } from '../support/long.ts';
 
-/** What a test runner and `npm test` leave in the environment is for this checkout. */
-const FOREIGN = /^(NODE_TEST_CONTEXT|INIT_CWD|npm_(package|lifecycle|command|config_.*prefix).*)$/;
+/** What a test runner, a git hook and `npm test` leave in the environment is for this checkout. */
+const FOREIGN =
+  /^(NODE_TEST_CONTEXT|INIT_CWD|GIT_(DIR|INDEX_FILE|WORK_TREE)|npm_(package|lifecycle|command|config_.*prefix).*)$/;
 const environment = Object.fromEntries(
   Object.entries(process.env).filter(([name]) => !FOREIGN.test(name)),
 );
 environment['NODE_EXTRA_CA_CERTS'] ??= process.env['FLOCKSTEP_TEST_CERTIFICATES'];
+// The addon compiles sooner without optimisation.
+environment['CXXFLAGS'] ??= '-O0';
+environment['npm_config_update_notifier'] = 'false';
 
 export const run = (cwd: string, program: string, ...words: string[]): string => {
   const said = spawnSync(program, words, { cwd, encoding: 'utf8', env: environment });
@@ -23,7 +27,7 @@ type Npm = (cwd: string, ...words: string[]) => string;
 export const npm: Npm = (cwd, ...words) => run(cwd, 'npm', ...words);
 export const QUIETLY = ['--no-audit', '--no-fund', '--prefer-offline'];
 
-/** A project that has flockstep from `source`, and lets npm build fs-ext, as the README says. */
+/** A project that has flockstep from `source`, and lets npm build fs-ext, as docs/how-to/install.md says. */
 export const projectWith = (root: string, source: string, use: Npm = npm): string => {
   const project = join(root, 'project');
   mkdirSync(project);
@@ -42,17 +46,38 @@ export const runsMainJob = (root: string, command: string): void => {
   assert.equal(publishedResults(output).length, 2);
 };
 
-/** Each of these treats git URLs and scripts in its own way. */
-export const NPM_VERSIONS = isLong ? ['11', '12'] : ['11'];
+const UNREACHABLE =
+  /\bcode (ENOTFOUND|EAI_AGAIN|ECONNREFUSED|E(NET|HOST)UNREACH|ETIMEDOUT|ENOTCACHED)\b/;
 
-/** Installs that npm in `root`, beside a bare clone of this repository. */
-export const gitSource = (root: string, version: string): { use: Npm; url: string } => {
+/** The reason to skip an installation, or false. With an empty cache, only the registry can answer. */
+export const missingRegistry = (emptyCache: string): string | false => {
+  const words = ['view', 'fs-ext', 'name', '--fetch-retries=0', '--cache', emptyCache];
+  const { stderr } = spawnSync('npm', words, { encoding: 'utf8', env: environment });
+  return UNREACHABLE.test(stderr) && 'needs an npm registry';
+};
+
+/** Installs that major version of npm in `root`, unless it is the one in PATH. */
+export const npmOfVersion = (root: string, version: string): Npm => {
+  if (npm(root, '--version').startsWith(`${version}.`)) return npm;
   const tool = join(root, 'tool');
   npm(root, 'install', ...QUIETLY, '--prefix', tool, `npm@${version}`);
   const own = join(tool, 'node_modules/npm/bin/npm-cli.js');
-  run(root, 'git', 'clone', '--quiet', '--bare', repository, join(root, 'origin.git'));
-  return {
-    use: (cwd, ...words) => run(cwd, process.execPath, own, ...words),
-    url: `git+file://${join(root, 'origin.git')}`,
-  };
+  return (cwd, ...words) => run(cwd, process.execPath, own, ...words);
+};
+
+/** Commits the working tree to a new repository in `root`, and returns its URL. */
+export const gitUrlOfWorkingTree = (root: string): string => {
+  const origin = join(root, 'origin.git');
+  const settings = ['user.name=Test', 'user.email=test@example.org', 'commit.gpgSign=false'];
+  const options = [
+    ...settings.flatMap((setting) => ['-c', setting]),
+    `--git-dir=${origin}`,
+    '--work-tree=.',
+  ];
+  run(root, 'git', 'init', '--quiet', '--bare', origin);
+  // The tests are much of the build, and no part of the package.
+  const omitted = isLong ? [] : [':!test', ':!bench'];
+  run(repository, 'git', ...options, 'add', '--all', '--', '.', ...omitted);
+  run(repository, 'git', ...options, 'commit', '--quiet', '--no-verify', '--message=Working tree');
+  return `git+file://${origin}`;
 };

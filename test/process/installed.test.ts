@@ -1,41 +1,109 @@
 /** The package as its users have it: packed, installed outside this checkout, and put to work. */
 import assert from 'node:assert/strict';
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import {
+  cpSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { test } from 'node:test';
-import { npm, projectWith, QUIETLY, run, runsMainJob } from './installed-helpers.ts';
-import { publishedResults, repository } from './targets/support.ts';
+import { after, test } from 'node:test';
+import {
+  gitUrlOfWorkingTree,
+  missingRegistry,
+  npm,
+  npmOfVersion,
+  projectWith,
+  QUIETLY,
+  run,
+  runsMainJob,
+} from './installed-helpers.ts';
+import { missingPrograms, publishedResults, repository } from './targets/support.ts';
 import { temporaryDirectory } from '../support/fs.ts';
 import { deadLinksOfPackage } from '../support/links.ts';
+import { isLong } from '../support/long.ts';
+import { removeTree } from '../support/remove-tree.ts';
 
-const packed = (root: string): string => {
-  npm(repository, 'pack', '--ignore-scripts', '--pack-destination', root);
-  const { version } = JSON.parse(readFileSync(join(repository, 'package.json'), 'utf8')) as {
-    version: string;
-  };
-  return join(root, `flockstep-${version}.tgz`);
-};
+const shared = mkdtempSync(join(tmpdir(), 'flockstep-tmp-'));
+after(() => removeTree(shared));
 
-test('from a tarball, global: the command runs the main job, and the manual is whole', (context) => {
-  const root = temporaryDirectory(context);
-  const prefix = join(root, 'prefix');
-  const words = ['--global', '--prefix', prefix, '--allow-scripts=fs-ext'];
-  npm(root, 'install', ...QUIETLY, ...words, packed(root));
-  const command = join(prefix, 'bin/flockstep');
-  runsMainJob(root, command);
-  assert.match(run(root, command, '--version'), /^flockstep \d/);
-  for (const name of ['doctor', 'status', 'agent'])
-    assert.match(run(root, command, name, '--help'), new RegExp(`Usage: flockstep ${name}`));
-  assert.ok(existsSync(join(prefix, 'share/man/man1/flockstep.1')));
-  assert.deepEqual(deadLinksOfPackage(join(prefix, 'lib/node_modules/flockstep')), []);
-});
+const skip = missingRegistry(join(shared, 'cache'));
+
+const lastLine = (text: string): string => text.trim().split('\n').at(-1) ?? '';
+
+/** The build of this checkout. */
+const tarball = join(
+  shared,
+  lastLine(npm(repository, 'pack', '--ignore-scripts', '--pack-destination', shared)),
+);
+
+const filesIn = (archive: string): string[] =>
+  run(shared, 'tar', '-tzf', archive).split('\n').toSorted();
+
+/** Each of these treats git URLs and scripts in its own way. */
+const NPM_VERSIONS = isLong ? ['11', '12'] : ['11'];
+
+/** npm builds a clone when it installs its dependencies, and again when it packs it. */
+const SHELL_THAT_BUILDS_ONCE = `#!/bin/sh
+[ "$npm_lifecycle_event" = prepare ] && [ -e dist ] || exec sh "$@"
+`;
+
+for (const version of NPM_VERSIONS)
+  test(
+    `from a git URL, npm ${version} builds a package with the same files, which runs the main job`,
+    { skip: skip || missingPrograms({ git: 'git' }) },
+    (context) => {
+      const root = temporaryDirectory(context);
+      const use = npmOfVersion(root, version);
+      const url = gitUrlOfWorkingTree(root);
+      const shell = join(root, 'shell');
+      writeFileSync(shell, SHELL_THAT_BUILDS_ONCE, { mode: 0o755 });
+      const options = [...QUIETLY, '--allow-git=all', ...(isLong ? [] : ['--script-shell', shell])];
+      const built = join(root, lastLine(use(root, 'pack', ...options, url)));
+      assert.deepEqual(filesIn(built), filesIn(tarball));
+      run(root, 'tar', '-xzf', built);
+      symlinkSync(join(repository, 'node_modules'), join(root, 'package/node_modules'));
+      runsMainJob(root, join(root, 'package/dist/src/cli/main.js'));
+
+      if (!isLong) return;
+      const prefix = ['--global', '--prefix', join(root, 'prefix')];
+      use(root, 'install', ...QUIETLY, ...prefix, '--allow-scripts=fs-ext', built);
+      runsMainJob(root, join(root, 'prefix/bin/flockstep'));
+      const project = projectWith(root, url, (cwd, ...words) =>
+        use(cwd, ...words, '--allow-git=all'),
+      );
+      runsMainJob(root, join(project, 'node_modules/.bin/flockstep'));
+    },
+  );
+
+test(
+  'from a tarball, global: the command runs the main job, and the manual is whole',
+  { skip },
+  (context) => {
+    const root = temporaryDirectory(context);
+    const prefix = join(root, 'prefix');
+    const words = ['--global', '--prefix', prefix, '--allow-scripts=fs-ext'];
+    npm(root, 'install', ...QUIETLY, ...words, tarball);
+    const command = join(prefix, 'bin/flockstep');
+    runsMainJob(root, command);
+    assert.match(run(root, command, '--version'), /^flockstep \d/);
+    for (const name of ['doctor', 'status', 'agent'])
+      assert.match(run(root, command, name, '--help'), new RegExp(`Usage: flockstep ${name}`));
+    assert.ok(existsSync(join(prefix, 'share/man/man1/flockstep.1')));
+    assert.deepEqual(deadLinksOfPackage(join(prefix, 'lib/node_modules/flockstep')), []);
+  },
+);
 
 /** `.ci/run` installs the current long-term release of Node there. */
 const otherNode = process.env['FLOCKSTEP_TEST_NODE_PREFIX'];
 
 test(
   'on another release of Node: the package installs, compiles its addon and runs the main job',
-  { skip: otherNode === undefined ? 'FLOCKSTEP_TEST_NODE_PREFIX names no other Node' : false },
+  { skip: otherNode === undefined ? 'FLOCKSTEP_TEST_NODE_PREFIX names no other Node' : skip },
   (context) => {
     const root = temporaryDirectory(context);
     const prefix = otherNode ?? '';
@@ -50,9 +118,7 @@ test(
     const version = withNode(root, 'node', '--version').trim();
     assert.notEqual(version, process.version);
     context.diagnostic(`Node ${version}`);
-    const project = projectWith(root, packed(root), (cwd, ...words) =>
-      withNode(cwd, 'npm', ...words),
-    );
+    const project = projectWith(root, tarball, (cwd, ...words) => withNode(cwd, 'npm', ...words));
     const command = join(project, 'node_modules/.bin/flockstep');
     const job = ['--masters', '2', '--output', 'out', '--', 'echo', '{}', ':::', 'a', 'b', 'c'];
     withNode(root, command, 'run', ...job);
@@ -87,34 +153,43 @@ const compile = (project: string): void => {
   run(project, join(repository, 'node_modules/.bin/tsc'), '-p', '.');
 };
 
-test('from a tarball, in a project: the command, and I17: the examples of the library compile and run', (context) => {
-  const root = temporaryDirectory(context);
-  const project = projectWith(root, packed(root));
-  runsMainJob(root, join(project, 'node_modules/.bin/flockstep'));
-  writeFileSync(join(project, 'package.json'), JSON.stringify({ type: 'module', private: true }));
-  const place = join(root, 'shared');
-  mkdirSync(place);
-  mkdirSync(join(project, 'corpus'));
-  writeFileSync(join(project, 'corpus/one'), 'one\n');
-  for (const [index, text] of examples.entries())
-    writeFileSync(join(project, `example${index}.ts`), text.replaceAll('/shared/', `${place}/`));
-  compile(project);
-  // Those that begin something of their own, in the order of the pages.
-  const whole = examples.flatMap((text, index) =>
-    /^(await|const|for) /m.test(text) ? [index] : [],
-  );
-  const said = whole.map((index) => run(project, process.execPath, `built/example${index}.js`));
-  const expected = [
-    /^the job is over, status 0$/,
-    /^0 1 of 1 done$/,
-    /^one done 0 \d+ results\//,
-    /what rank-0 asked for: \{"key":"k"\}/,
-    // A job of one item may end before the call is answered.
-    /first: 0|refused|unknown/,
-  ];
-  assert.equal(said.length, expected.length);
-  for (const [index, pattern] of expected.entries())
-    assert.match(said[index]?.trim().split('\n').at(-1) ?? '', pattern);
-  const old = "const { openHost } = require('flockstep'); console.log(typeof openHost)";
-  assert.equal(run(project, process.execPath, '--input-type=commonjs', '-e', old), 'function\n');
-});
+test(
+  'from a tarball, in a project: the command, and I17: the examples of the library compile and run',
+  { skip },
+  (context) => {
+    const root = temporaryDirectory(context);
+    // The other tests show that npm compiles the addon.
+    const project = projectWith(root, tarball, (cwd, ...words) =>
+      npm(cwd, ...words, '--ignore-scripts'),
+    );
+    const addon = 'node_modules/fs-ext/build/Release/fs_ext.node';
+    cpSync(join(repository, addon), join(project, addon));
+    runsMainJob(root, join(project, 'node_modules/.bin/flockstep'));
+    writeFileSync(join(project, 'package.json'), JSON.stringify({ type: 'module', private: true }));
+    const place = join(root, 'shared');
+    mkdirSync(place);
+    mkdirSync(join(project, 'corpus'));
+    writeFileSync(join(project, 'corpus/one'), 'one\n');
+    for (const [index, text] of examples.entries())
+      writeFileSync(join(project, `example${index}.ts`), text.replaceAll('/shared/', `${place}/`));
+    compile(project);
+    // Those that begin something of their own, in the order of the pages.
+    const whole = examples.flatMap((text, index) =>
+      /^(await|const|for) /m.test(text) ? [index] : [],
+    );
+    const said = whole.map((index) => run(project, process.execPath, `built/example${index}.js`));
+    const expected = [
+      /^the job is over, status 0$/,
+      /^0 1 of 1 done$/,
+      /^one done 0 \d+ results\//,
+      /what rank-0 asked for: \{"key":"k"\}/,
+      // A job of one item may end before the call is answered.
+      /first: 0|refused|unknown/,
+    ];
+    assert.equal(said.length, expected.length);
+    for (const [index, pattern] of expected.entries())
+      assert.match(lastLine(said[index] ?? ''), pattern);
+    const old = "const { openHost } = require('flockstep'); console.log(typeof openHost)";
+    assert.equal(run(project, process.execPath, '--input-type=commonjs', '-e', old), 'function\n');
+  },
+);
