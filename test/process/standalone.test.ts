@@ -31,7 +31,9 @@ test('the standalone archive', { skip: whyNoBareHost() }, async (context) => {
   const root = temporaryDirectory(context);
   chmodSync(root, 0o777);
   const packer = join(repository, 'dist/src/pack/standalone.js');
-  const said = execFileSync(process.execPath, [packer, root], { encoding: 'utf8' });
+  // Node is large, and the test does not need it well compressed.
+  const env = { ...process.env, GZIP: '-1' };
+  const said = execFileSync(process.execPath, [packer, root], { encoding: 'utf8', env });
   const [archive = '', requirements = ''] = said.split('\n');
   const name = basename(archive, '.tar.gz');
   const place = "tools=1 it's $here";

@@ -1,6 +1,9 @@
 /** Builds the wheel and installs it, without a network. */
 import { execFileSync, spawnSync } from 'node:child_process';
+import { mkdtempSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { removeTree } from '../support/remove-tree.ts';
 import { repository } from './targets/support.ts';
 
 /** The distribution's Python, which every user can run. */
@@ -10,12 +13,19 @@ export const whyNoWheel = (): string | false =>
   spawnSync(PYTHON, ['-c', 'import cloudpickle, pip']).status !== 0 &&
   'needs the Debian packages python3-pip and python3-cloudpickle';
 
-/** Returns the path of the wheel. */
-export const buildWheel = (directory: string): string => {
+const buildWheel = (): string => {
+  const directory = mkdtempSync(join(tmpdir(), 'flockstep-tmp-'));
+  process.once('exit', () => removeTree(directory));
   const packer = join(repository, 'dist/src/pack/wheel.js');
   const said = execFileSync(process.execPath, [packer, directory], { encoding: 'utf8' });
+  execFileSync('chmod', ['-R', 'a+rX', directory]);
   return said.split('\n')[0] ?? '';
 };
+
+let built: string | undefined;
+
+/** The path of the wheel, which every user can read. The tests of one file share it. */
+export const builtWheel = (): string => (built ??= buildWheel());
 
 /** The new environment gets a copy of the distribution's cloudpickle, and no other package. */
 const INSTALL = `

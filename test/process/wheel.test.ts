@@ -1,4 +1,4 @@
-/** The wheel in a fresh virtual environment, on an imitated host without Node or a compiler. */
+/** The wheel in a fresh virtual environment, on an imitated host without Node or a compiler, and on Slurm. */
 import assert from 'node:assert/strict';
 import { chmodSync, existsSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
@@ -6,7 +6,9 @@ import { test } from 'node:test';
 import { platformTag } from '../../src/pack/platform-tag.ts';
 import { temporaryDirectory } from '../support/fs.ts';
 import { bareHost, whyNoBareHost } from './bare-host.ts';
-import { buildWheel, installCommand, whyNoWheel } from './wheel-helpers.ts';
+import { missingSlurm } from './slurm-cluster.ts';
+import { sweepOnSlurm } from './slurm-python.ts';
+import { builtWheel, installCommand, whyNoWheel } from './wheel-helpers.ts';
 
 const onBareHost = bareHost({ hasPython: true });
 
@@ -63,7 +65,7 @@ test('the platform tag promises no host that lacks what the programs need', () =
 test('the wheel', { skip: whyNoBareHost() || whyNoWheel() }, async (context) => {
   const root = temporaryDirectory(context);
   chmodSync(root, 0o777);
-  const wheel = buildWheel(root);
+  const wheel = builtWheel();
   const venv = join(root, 'my venv');
   const path = `PATH=${venv}/bin:/usr/bin:/bin`;
   const succeeds = (...command: string[]): string => {
@@ -97,3 +99,9 @@ test('the wheel', { skip: whyNoBareHost() || whyNoWheel() }, async (context) => 
     assert.equal(onBareHost(root, path, 'flockstep', 'dance').status, 2);
   });
 });
+
+test(
+  'on Slurm, calls go on without their script, and later scripts add to them and collect them',
+  { skip: missingSlurm() || whyNoWheel() },
+  sweepOnSlurm,
+);
