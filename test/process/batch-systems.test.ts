@@ -8,6 +8,7 @@ import { describe, it, type TestContext } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isSlurmWarning } from '../../src/allocations/systems/slurm-own-job.ts';
 import { isLong } from '../support/long.ts';
+import { PAST_SECOND_REQUEST_MS, untilDraining } from './batch/draining.ts';
 import {
   flockstep,
   makeGround,
@@ -19,10 +20,8 @@ import {
 import { signalEach, withDescendants, CLI } from '../support/processes.ts';
 
 const JOB = { SLURM_JOB_ID: '7', SLURMD_NODENAME: 'n0' };
-/** Longer than the 10 s after which the commands of a cancelled job are ended. */
-const PAST_SECOND_REQUEST_MS = 11_500;
-/** Longer than the second within which a command's end is attributed to a warning. */
-const PAST_WARNING_MS = 2_500;
+/** Much longer than the second within which a command's end is attributed to a warning. */
+const PAST_WARNING_MS = 5_000;
 
 const runOf = (ground: Ground, workers: number, command: readonly string[]): string[] => [
   ...['run', '--json', '--input', ground.input, '--output', ground.output],
@@ -90,7 +89,7 @@ const signalledInPbs = async (t: TestContext, answer: string, hitsShell: boolean
   return { ground, published, hasAsked: () => asked() > before };
 };
 
-describe('signals', { concurrency: 3 }, () => {
+describe('signals', { concurrency: 4 }, () => {
   it('the TERM with which PBS ends a job ends the commands, which get none', async (t) => {
     assert.equal(await (await signalledInPbs(t, 'substate = 42', true)).published, 0);
     assert.equal(await (await signalledInPbs(t, 'substate = 60', false)).published, 0);
@@ -106,6 +105,7 @@ describe('signals', { concurrency: 3 }, () => {
 
   it("Slurm's early warning lets a long command finish", async (t) => {
     const { ground, running } = await signalledBySlurm(t, 'RUNNING');
+    await untilDraining(ground.output);
     await sleep(PAST_SECOND_REQUEST_MS);
     ground.allow();
     assert.deepEqual(await outcomeOf(running), [75, 1, 0]);
@@ -123,8 +123,8 @@ describe('signals', { concurrency: 3 }, () => {
   });
 
   it('the time limit after a warning ends the commands', async (t) => {
-    const { running } = await signalledBySlurm(t, 'RUNNING');
-    await sleep(500);
+    const { ground, running } = await signalledBySlurm(t, 'RUNNING');
+    await untilDraining(ground.output);
     running.child.kill('SIGTERM');
     assert.deepEqual(await outcomeOf(running), [75, 0, 0]);
   });
@@ -153,9 +153,10 @@ describe('signals', { concurrency: 3 }, () => {
       const running = flockstep(t, runOf(ground, 4, ['sh', '-c', script, 'sh']));
       await begun(ground, 4);
       // The worker host must have seen which command ignores the signal from its start.
-      await sleep(1500);
+      await sleep(5_000);
       for (const pauseMs of [500, PAST_WARNING_MS]) {
         signalEach(withDescendants(running.child.pid!), signal);
+        await untilDraining(ground.output);
         await sleep(pauseMs);
       }
       ground.allow();
@@ -175,7 +176,7 @@ describe('signals', { concurrency: 3 }, () => {
       const exit = once(child, 'exit');
       await begun(ground, 1);
       child.kill('SIGHUP');
-      await sleep(1000);
+      await (status === 75 ? untilDraining(ground.output) : sleep(1000));
       ground.allow();
       assert.deepEqual(await exit, [status, null]);
     });
@@ -214,9 +215,9 @@ it('the next python3 starts commands if the first is unfit', { skip: !hasPython 
   const ground = makeGround(t, 1);
   symlinkSync('/bin/false', join(ground.path, 'python3'));
   const parents = join(ground.path, 'parents');
-  // Each failed attempt takes a while, so the last one starts even on a slow machine after Python.
-  const script = `cat /proc/$PPID/comm >${parents}; grep -q python ${parents} || ! sleep 2`;
-  const environment = { PATH: `${ground.path}:/usr/bin:/bin` };
+  // Node starts the commands until Python is ready, so the item fails until then.
+  const script = `cat /proc/$PPID/comm >${parents}; grep -q python ${parents} || ! sleep 1`;
+  const environment = { PATH: `${ground.path}:/usr/bin:/bin`, FLOCKSTEP_MAX_ATTEMPTS: '60' };
   await flockstep(t, runOf(ground, 1, ['sh', '-c', script]), { environment }).ended;
   assert.match(readFileSync(parents, 'utf8'), /^python/);
 });

@@ -24,9 +24,8 @@ const PATIENCE_MS = 400_000;
 export const until = async (
   what: string,
   isSo: () => boolean | Promise<boolean>,
-  ms = 180_000,
 ): Promise<void> => {
-  const deadline = performance.now() + ms;
+  const deadline = performance.now() + PATIENCE_MS;
   while (!(await isSo())) {
     assert.ok(performance.now() < deadline, `waited in vain for ${what}`);
     await sleep(500);

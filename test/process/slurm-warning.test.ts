@@ -1,9 +1,10 @@
 /** A real Slurm and its squeue: the signals of the early warning do not end a long command. */
 import assert from 'node:assert/strict';
-import { existsSync } from 'node:fs';
+import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { PAST_SECOND_REQUEST_MS, untilDraining } from './batch/draining.ts';
 import { missingSlurm, SlurmCluster } from './slurm-cluster.ts';
 import { publishedResults } from './targets/support.ts';
 import { waitUntil } from '../support/wait.ts';
@@ -15,7 +16,7 @@ test(
     const cluster = await SlurmCluster.start(t, 1);
     const began = join(cluster.root, 'began');
     const output = join(cluster.root, 'out');
-    const command = `sh -c 'touch ${began}; sleep 16; echo $0' {} ::: 1 2`;
+    const command = `sh -c 'touch ${began}; while [ -e ${began} ]; do sleep 0.5; done; echo $0' {} ::: 1 2`;
     const job = await cluster.submit([
       `--wrap=exec flockstep run --workers 1 --output ${output} -- ${command}`,
     ]);
@@ -26,6 +27,9 @@ test(
       assert.equal(sent.status, 0, sent.stderr);
       await sleep(300);
     }
+    await untilDraining(output);
+    await sleep(PAST_SECOND_REQUEST_MS);
+    rmSync(began);
     await cluster.untilEmpty();
     assert.equal((await cluster.verdict(job)).status, '75:0');
     assert.equal(publishedResults(output).length, 1);

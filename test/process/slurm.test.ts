@@ -5,19 +5,19 @@
 import assert from 'node:assert/strict';
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { test, type TestContext } from 'node:test';
+import { describe, test, type TestContext } from 'node:test';
 import { isReport, type Report } from '../../src/records/generated/report.ts';
 import { missingSlurm, SlurmCluster } from './slurm-cluster.ts';
+import { until } from './slurm-site.ts';
 import { publishedResults, repository } from './targets/support.ts';
 import { untilListed } from '../support/listed.ts';
 import { waitUntil } from '../support/wait.ts';
 
-const skip = missingSlurm();
 const NODES = 2;
 /** Positions of the puzzle of docs/demo that can be reached. */
 const REACHABLE = 360;
 const demo = join(repository, 'docs/demo');
-/** For what is about stopping and going on: fewer items, each slow while `slow` exists. */
+/** For what is about stopping and going on: fewer items. From the tenth on, they wait while `hold` exists. */
 const ITEMS = 60;
 const script = (name: string): string => join(repository, 'docs/examples/slurm', name);
 
@@ -27,7 +27,7 @@ interface Site {
   /** Corpus, output and command, as the scripts take them. */
   readonly exploration: readonly string[];
   readonly plain: readonly string[];
-  readonly slow: string;
+  readonly hold: string;
   /** One line for each execution: node and item. */
   readonly witnessed: () => string[];
   readonly report: (name: string) => Report;
@@ -44,7 +44,7 @@ const setUp = async (context: TestContext): Promise<Site> => {
     const lines = [
       '#!/bin/sh',
       `echo "$SLURMD_NODENAME $FLOCKSTEP_ITEM" >>"${place('witness')}"`,
-      `[ ! -e "${place('slow')}" ] || sleep 0.5`,
+      `while [ -e "${place('hold')}" ] && [ $(wc -l <"${place('witness')}") -ge 10 ]; do sleep 0.5; done`,
       `exec ${work} "$@"`,
     ];
     writeFileSync(place(name), `${lines.join('\n')}\n`, { mode: 0o755 });
@@ -58,7 +58,7 @@ const setUp = async (context: TestContext): Promise<Site> => {
     output,
     exploration: [join(demo, 'corpus'), output, explore, '{}', '{out}'],
     plain: [place('in'), output, program('plain.sh', 'cat'), '{}'],
-    slow: place('slow'),
+    hold: place('hold'),
     witnessed: () => readFileSync(place('witness'), 'utf8').split('\n').slice(0, -1),
     report: (name) => {
       // One, also of a job whose masters are all asked to stop: that of the root at the end.
@@ -84,10 +84,9 @@ const oneJob = (work: readonly string[]): string[] => [
 const nodesOf = (witnessed: readonly string[]): string[] =>
   [...new Set(witnessed.map((line) => line.split(' ')[0] ?? ''))].toSorted();
 
-test(
-  'one job over two nodes: all results, exit 0, nothing left in the queue',
-  { skip },
-  async (context) => {
+// Each test has a Slurm of its own, and mostly waits for it.
+describe('the example scripts', { skip: missingSlurm(), concurrency: 4 }, () => {
+  test('one job over two nodes: all results, exit 0, nothing left in the queue', async (context) => {
     const site = await setUp(context);
     const { cluster } = site;
     const said = await cluster.command('sbatch', [
@@ -108,16 +107,12 @@ test(
     for (let node = 0; node < NODES; node++)
       assert.match(cluster.nodeLog(node), new RegExp(`launch task StepId=${job}\\.0 `));
     assert.deepEqual(await cluster.queue(), []);
-  },
-);
+  });
 
-test(
-  'scancel in the middle is resumable, and the next submission completes',
-  { skip },
-  async (context) => {
+  test('scancel in the middle is resumable, and the next submission completes', async (context) => {
     const site = await setUp(context);
     const { cluster } = site;
-    writeFileSync(site.slow, '');
+    writeFileSync(site.hold, '');
     const first = await cluster.submit(oneJob(site.plain));
     await waitUntil(() => site.witnessed().length >= 10, 'ten commands to begin');
     assert.equal((await cluster.command('scancel', [first])).status, 0);
@@ -128,7 +123,7 @@ test(
     assert.equal(stopped.failed, 0);
     const before = publishedResults(site.output);
     assert.ok(before.length < ITEMS, 'it came in the middle');
-    rmSync(site.slow);
+    rmSync(site.hold);
     const said = await cluster.command('sbatch', ['--parsable', '--wait', ...oneJob(site.plain)]);
     assert.equal(said.status, 0, said.stderr);
     const report = site.report(`report-${said.stdout.trim()}.json`);
@@ -140,13 +135,9 @@ test(
     const after = new Map(publishedResults(site.output).map(({ item, bytes }) => [item, bytes]));
     for (const { item, bytes } of before)
       assert.equal(after.get(item), bytes, 'what was published is never replaced');
-  },
-);
+  });
 
-test(
-  'O5: commands that ignore the end of the job are ended in time to be given back',
-  { skip },
-  async (context) => {
+  test('O5: commands that ignore the end of the job are ended in time to be given back', async (context) => {
     const site = await setUp(context);
     const { cluster, output } = site;
     const deaf = join(cluster.root, 'deaf.sh');
@@ -165,47 +156,39 @@ test(
     const words = ['leases', 'list', '--json', join(output, '.flockstep')];
     const held = await cluster.command('flockstep', words);
     assert.deepEqual((JSON.parse(held.stdout) as { leases: unknown[] }).leases, [], held.stderr);
-  },
-);
+  });
 
-test('before its time limit the job puts itself back and goes on', { skip }, async (context) => {
-  const site = await setUp(context);
-  const { cluster } = site;
-  writeFileSync(site.slow, '');
-  // Slurm's own limit counts in minutes.
-  const job = await cluster.submit(
-    oneJob(site.plain).with(0, '--export=ALL,FLOCKSTEP_MAX_TIME=12,FLOCKSTEP_WORKERS=1'),
-  );
-  const deadline = performance.now() + 60_000;
-  while ((await cluster.restarts(job)) === 0) {
-    assert.ok(performance.now() < deadline, 'the job was put back');
-    await new Promise((wake) => setTimeout(wake, 100));
-  }
-  const stopped = site.report(`report-${job}.json`);
-  assert.equal(stopped.exitCode, 75);
-  assert.ok(publishedResults(site.output).length < ITEMS, 'it came in the middle');
-  rmSync(site.slow);
-  await cluster.untilEmpty();
-  assert.deepEqual(await cluster.verdict(job), { state: 'COMPLETED', status: '0:0' });
-  const report = site.report(`report-${job}.json`);
-  assert.deepEqual(
-    [report.exitCode, report.resumed, report.epoch, report.run],
-    [0, true, stopped.epoch, stopped.run],
-    'the same run id, twice',
-  );
-  assert.equal(publishedResults(site.output).length, ITEMS);
-});
-
-test(
-  'an array of three on one directory: elements join as they come',
-  { skip },
-  async (context) => {
+  test('before its time limit the job puts itself back and goes on', async (context) => {
     const site = await setUp(context);
     const { cluster } = site;
-    writeFileSync(site.slow, '');
+    writeFileSync(site.hold, '');
+    // Slurm's own limit counts in minutes.
+    const job = await cluster.submit(
+      oneJob(site.plain).with(0, '--export=ALL,FLOCKSTEP_MAX_TIME=40,FLOCKSTEP_WORKERS=1'),
+    );
+    await until('the requeue', async () => (await cluster.restarts(job)) > 0);
+    const stopped = site.report(`report-${job}.json`);
+    assert.equal(stopped.exitCode, 75);
+    assert.ok(publishedResults(site.output).length < ITEMS, 'it came in the middle');
+    rmSync(site.hold);
+    await cluster.untilEmpty();
+    assert.deepEqual(await cluster.verdict(job), { state: 'COMPLETED', status: '0:0' });
+    const report = site.report(`report-${job}.json`);
+    assert.deepEqual(
+      [report.exitCode, report.resumed, report.epoch, report.run],
+      [0, true, stopped.epoch, stopped.run],
+      'the same run id, twice',
+    );
+    assert.equal(publishedResults(site.output).length, ITEMS);
+  });
+
+  test('an array of three on one directory: elements join as they come', async (context) => {
+    const site = await setUp(context);
+    const { cluster } = site;
+    writeFileSync(site.hold, '');
     const job = await cluster.submit(['--array=0-2', script('array.sh'), ...site.plain]);
     await waitUntil(() => site.witnessed().length >= 10, 'ten commands to begin');
-    rmSync(site.slow);
+    rmSync(site.hold);
     await cluster.untilEmpty();
     const reports = [0, 1, 2].map((element) => site.report(`report-${job}_${element}.json`));
     for (const report of reports) assert.equal(report.exitCode, 0, JSON.stringify(report.error));
@@ -216,26 +199,22 @@ test(
     context.diagnostic(
       `masters in the last view: ${reports.map(({ masters }) => masters).join(', ')}`,
     );
-  },
-);
+  });
 
-test(
-  'two jobs on one directory: the second joins, one that is cancelled is gone on without',
-  { skip },
-  async (context) => {
+  test('two jobs on one directory: the second joins, one that is cancelled is gone on without', async (context) => {
     const site = await setUp(context);
     const { cluster } = site;
-    writeFileSync(site.slow, '');
+    writeFileSync(site.hold, '');
     const first = await cluster.submit(['--nodes=1', script('joining-job.sh'), ...site.plain]);
     await waitUntil(() => site.witnessed().length >= 3, 'the first to work');
     const second = await cluster.submit(['--nodes=2', script('joining-job.sh'), ...site.plain]);
     await waitUntil(() => nodesOf(site.witnessed()).length === 2, 'the second to work');
     assert.equal((await cluster.command('scancel', [first])).status, 0);
-    rmSync(site.slow);
+    rmSync(site.hold);
     await cluster.untilEmpty();
     assert.equal((await cluster.verdict(first)).state, 'CANCELLED');
     assert.deepEqual(await cluster.verdict(second), { state: 'COMPLETED', status: '0:0' });
     assert.equal(publishedResults(site.output).length, ITEMS);
     assert.equal(site.report(`report-${second}-0.json`).exitCode, 0);
-  },
-);
+  });
+});

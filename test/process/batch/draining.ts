@@ -1,0 +1,15 @@
+/** Lets a test go on only when a master has acted on its signal. */
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { waitUntil } from '../../support/wait.ts';
+
+/** Longer than the 10 s after which the commands of a cancelled Slurm job are ended. */
+export const PAST_SECOND_REQUEST_MS = 11_500;
+
+export const untilDraining = (output: string): Promise<void> => {
+  const registers = join(output, '.flockstep/registers');
+  const drains = (name: string): boolean =>
+    name.endsWith('.json') &&
+    readFileSync(join(registers, name)).includes('"lifecycle":"draining"');
+  return waitUntil(() => readdirSync(registers).some(drains), 'a master to drain');
+};
