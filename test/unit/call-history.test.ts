@@ -1,0 +1,130 @@
+/** Whether a Python call gets its stored outcome or runs again, one ingredient at a time. */
+import assert from 'node:assert/strict';
+import { appendFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { test, type TestContext } from 'node:test';
+import type { Call } from '../../src/cli/executor/channel.ts';
+import { CallHistory } from '../../src/cli/executor/history.ts';
+import { HOST_FAILED } from '../../src/cli/executor/outcomes.ts';
+import type { FlagValues } from '../../src/cli/flags/flags.ts';
+import { namedFileNow } from '../../src/inputs/named-files.ts';
+import type { EndedItem } from '../../src/ledger/shard/follower.ts';
+import { callKeyOf } from '../../src/records/items/python-call.ts';
+import { temporaryDirectory } from '../support/fs.ts';
+
+const CALL: Call = {
+  id: 1,
+  name: 'f(input)',
+  identity: 'a'.repeat(32),
+  version: '1'.repeat(16),
+  shared: '',
+  function: '',
+  arguments: '',
+};
+const OTHER_VERSION = '2'.repeat(16);
+const FIRST = callKeyOf(CALL.identity, CALL.version, 0);
+const SECOND = callKeyOf(CALL.identity, CALL.version, 1);
+const TOKEN = 7;
+
+interface Change {
+  readonly flags?: FlagValues;
+  readonly call?: Partial<Call>;
+  /** Fields of the stored outcome. */
+  readonly fields?: object;
+  readonly exitStatus?: number;
+  readonly isCancelled?: true;
+  readonly isInputEdited?: true;
+  readonly isUnseen?: true;
+  readonly unfinished?: string;
+}
+
+/** The choice for a call that names a file and has ended once. */
+const chooseAfter = (context: TestContext, status: EndedItem['status'], change: Change) => {
+  const output = temporaryDirectory(context);
+  const input = join(output, 'input');
+  writeFileSync(input, 'first');
+  const { bytes, modifiedNs } = namedFileNow(input)!;
+  const line = JSON.stringify({ files: [[input, `${bytes} ${modifiedNs}`]], ...change.fields });
+  if (change.isInputEdited) appendFileSync(input, ' and more');
+  const outcome = change.isUnseen ? null : { line, hadPlainArguments: true };
+  const history = new CallHistory({ ...change.flags, output }, () => outcome);
+  history.note({
+    kind: 'ended',
+    item: FIRST,
+    token: TOKEN,
+    status,
+    state: { cancelled: change.isCancelled },
+    ending: { result: { exitStatus: change.exitStatus ?? (status === 'done' ? 0 : 1) } },
+  } as EndedItem);
+  const call = { ...CALL, ...change.call };
+  const { kept, ...choice } = history.choose(call, (item) => item === change.unfinished);
+  return kept === undefined ? choice : { ...choice, kept: kept.item };
+};
+
+const KEPT = { item: FIRST, kept: FIRST };
+
+const CHANGES: Record<string, Change> = {
+  'its input file was edited': { isInputEdited: true },
+  'a module was edited before it ran': { fields: { edited: true } },
+  'its arguments share other containers': { call: { shared: 'abc' } },
+  'its record is not visible': { isUnseen: true },
+};
+
+const REASONS_TO_RETRY: Record<string, Change> = {
+  ...CHANGES,
+  'it was cancelled': { isCancelled: true },
+  'its host was to blame': { exitStatus: HOST_FAILED },
+  '--retry-failed is given': { flags: { 'retry-failed': true } },
+  '--rerun failed is given': { flags: { rerun: 'failed' } },
+  '--rerun all is given': { flags: { rerun: 'all' } },
+};
+
+const REASONS_TO_RERUN: Record<string, Change> = {
+  '--rerun all is given': { flags: { rerun: 'all' } },
+  'its rerun was interrupted': { unfinished: SECOND },
+  'its value is lost and failures are retried': {
+    fields: { pickle: `@${'0'.repeat(32)}` },
+    flags: { rerun: 'failed' },
+  },
+};
+
+test('an unchanged call keeps its failure or its result', (t) => {
+  assert.deepEqual(chooseAfter(t, 'failed', {}), { ...KEPT, doubt: 'failure' });
+  for (const flags of [{}, { rerun: 'changed' }, { rerun: 'failed' }] as const)
+    assert.deepEqual(chooseAfter(t, 'done', { flags }), KEPT);
+});
+
+for (const [reason, change] of Object.entries(REASONS_TO_RETRY))
+  test(`a failed call runs again if ${reason}`, (t) => {
+    assert.deepEqual(chooseAfter(t, 'failed', change), { item: FIRST, failedToken: TOKEN });
+  });
+
+for (const [reason, change] of Object.entries(REASONS_TO_RERUN))
+  test(`a successful call runs again if ${reason}`, (t) => {
+    assert.deepEqual(chooseAfter(t, 'done', change), { item: SECOND });
+  });
+
+for (const [reason, change] of Object.entries(CHANGES))
+  test(`a successful call needs --rerun changed to run again if ${reason}`, (t) => {
+    const flags = { rerun: 'changed' } as const;
+    assert.deepEqual(chooseAfter(t, 'done', change), KEPT);
+    assert.deepEqual(chooseAfter(t, 'done', { ...change, flags }), { item: SECOND });
+  });
+
+test('edited code runs after a failure, and after a success only with --rerun changed', (t) => {
+  const call = { version: OTHER_VERSION };
+  assert.deepEqual(chooseAfter(t, 'failed', { call }), {
+    item: callKeyOf(CALL.identity, OTHER_VERSION, 0),
+  });
+  assert.deepEqual(chooseAfter(t, 'done', { call }), { ...KEPT, doubt: 'code' });
+  assert.deepEqual(chooseAfter(t, 'done', { call, flags: { rerun: 'changed' } }), {
+    item: callKeyOf(CALL.identity, OTHER_VERSION, 1),
+  });
+});
+
+test('a call never gets the outcome of another', (t) => {
+  const identity = 'b'.repeat(32);
+  assert.deepEqual(chooseAfter(t, 'done', { call: { identity } }), {
+    item: callKeyOf(identity, CALL.version, 0),
+  });
+});
