@@ -1,0 +1,103 @@
+/**
+ * Tries the mutants of catalogue.ts, one at a time, in a temporary copy of the built project.
+ *
+ *   npm run mutants                       all of them
+ *   npm run mutants -- NAME…              those whose name contains a NAME
+ *   npm run mutants -- --whole-files …    ignores the patterns, to find a test that was renamed
+ *   npm run mutants -- --verbose …        also prints how the catching test failed
+ *
+ * A mutant is caught if its tests pass without it, and fail or hang with it.
+ * Exit status: 0 if all are caught, 1 if one survived, 2 if one could not be judged.
+ */
+import { chmodSync, mkdtempSync, realpathSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { parseArgs } from 'node:util';
+import { removeTree } from '../support/remove-tree.ts';
+import { projectRoot } from '../tidy/files.ts';
+import { MUTANTS, type Mutant } from './catalogue.ts';
+import { applyMutant, bundle, compile, copyProject, needsBundle, revertMutant } from './copy.ts';
+import { runTestFile } from './test-file.ts';
+
+const CONTROL_LIMIT_S = 600;
+
+/** When tests count as hung, given their time without the mutant. Their own limits come first. */
+const hangSeconds = (controlMs: number): number => 90 + 3 * Math.ceil(controlMs / 1000);
+
+interface Verdict {
+  readonly kind: 'caught' | 'survived' | 'error';
+  readonly text: string;
+}
+
+const { values: flags, positionals: words } = parseArgs({
+  allowPositionals: true,
+  options: { 'whole-files': { type: 'boolean' }, verbose: { type: 'boolean' } },
+});
+const unknown = words.find((word) => !MUTANTS.some(({ name }) => name.includes(word)));
+if (unknown !== undefined) {
+  console.error(`no mutant has "${unknown}" in its name`);
+  process.exit(2);
+}
+const chosen = MUTANTS.filter(
+  ({ name }) => words.length === 0 || words.some((word) => name.includes(word)),
+);
+
+const stop = new AbortController();
+for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => stop.abort());
+process.stdout.on('error', () => stop.abort());
+
+const scratch = mkdtempSync(join(realpathSync(tmpdir()), 'mutants-'));
+const original = join(scratch, 'original');
+const mutated = join(scratch, 'mutated');
+
+const judge = async (mutant: Mutant): Promise<Verdict> => {
+  const pattern = flags['whole-files'] ? undefined : mutant.pattern;
+  const options = { pattern, signal: stop.signal };
+  try {
+    applyMutant(mutated, mutant);
+    for (const file of mutant.tests) {
+      const startedMs = performance.now();
+      const control = await runTestFile(original, file, {
+        ...options,
+        limitSeconds: CONTROL_LIMIT_S,
+      });
+      if (control !== null)
+        throw new Error(`${file} fails without the mutant: ${control.cause}\n${control.details}`);
+      const limitSeconds = hangSeconds(performance.now() - startedMs);
+      const failure = await runTestFile(mutated, file, { ...options, limitSeconds });
+      if (failure === null) continue;
+      const details = flags.verbose ? `\n${failure.details}` : '';
+      return { kind: 'caught', text: `caught by ${failure.cause} (${file})${details}` };
+    }
+    return { kind: 'survived', text: `survived ${mutant.tests.join(', ')}` };
+  } catch (error) {
+    return { kind: 'error', text: `not judged: ${(error as Error).message}` };
+  } finally {
+    revertMutant(original, mutated, mutant);
+  }
+};
+
+const counts = { caught: 0, survived: 0, error: 0 };
+try {
+  chmodSync(scratch, 0o755);
+  copyProject(projectRoot, original);
+  // Both copies are built in the same way, so that only the mutant can make a difference.
+  for (const { file } of chosen) compile(original, file);
+  if (chosen.some(needsBundle)) bundle(original);
+  copyProject(original, mutated);
+  for (const mutant of chosen) {
+    const { kind, text } = await judge(mutant);
+    if (stop.signal.aborted) break;
+    counts[kind] += 1;
+    console.log(`${mutant.name}: ${text}`);
+  }
+} catch (error) {
+  console.error(`the copies of the project cannot be prepared: ${(error as Error).message}`);
+} finally {
+  removeTree(scratch);
+}
+
+const unjudged = chosen.length - counts.caught - counts.survived;
+console.log(`${counts.caught} caught, ${counts.survived} survived, ${unjudged} not judged`);
+if (unjudged > 0) process.exitCode = 2;
+else if (counts.survived > 0) process.exitCode = 1;

@@ -1,0 +1,65 @@
+/** Runs one test file in a copy of the project, and removes what it leaves behind. */
+import { spawn } from 'node:child_process';
+import { chmodSync, existsSync, mkdtempSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { capture, cleanEnvironment, processesWith, signalEach } from '../support/processes.ts';
+import { removeTree } from '../support/remove-tree.ts';
+
+/** In TAP, a failed test comes before its suite, and its details end with a line of three dots. */
+const FIRST_FAILURE = /^( *)not ok \d+ - (.*)\n[^]*?^\1 {2}\.\.\.$/m;
+
+interface RunOptions {
+  readonly pattern: RegExp | undefined;
+  readonly limitSeconds: number;
+  readonly signal: AbortSignal;
+}
+
+interface Failure {
+  /** The title of a test in quotes, or that the file hangs. */
+  readonly cause: string;
+  readonly details: string;
+}
+
+/** A process may start another between being listed and being killed. */
+const killProcessesUsing = (directory: string): void => {
+  for (let pids = processesWith(directory); pids.length > 0; pids = processesWith(directory))
+    signalEach(pids, 'SIGKILL');
+};
+
+/** Resolves to the first failure, or to null if tests ran and passed. Rejects in any other case. */
+export const runTestFile = async (
+  root: string,
+  name: string,
+  { pattern, limitSeconds, signal }: RunOptions,
+): Promise<Failure | null> => {
+  if (!existsSync(join(root, `test/${name}.test.ts`))) throw new Error(`${name} does not exist`);
+  const temporary = mkdtempSync(join(dirname(root), 'tmp-'));
+  // Some tests run commands as another user.
+  chmodSync(temporary, 0o1777);
+  try {
+    const filter = pattern === undefined ? [] : [`--test-name-pattern=${String(pattern)}`];
+    const words = ['--test-reporter=tap', ...filter, `dist/test/${name}.test.js`];
+    const child = spawn(process.execPath, words, {
+      cwd: root,
+      // Extra certificates slow down each start of Node.
+      env: { ...cleanEnvironment, TMPDIR: temporary, NODE_EXTRA_CA_CERTS: undefined },
+      stdio: ['ignore', 'pipe', 'pipe'],
+      timeout: 1000 * limitSeconds,
+      killSignal: 'SIGKILL',
+      signal,
+    });
+    // A process that the test has left would keep its output open.
+    child.once('exit', () => killProcessesUsing(temporary));
+    const { status, stdout, stderr } = await capture(child).ended;
+    const failure = FIRST_FAILURE.exec(stdout);
+    if (failure !== null) return { cause: `"${failure[2]}"`, details: failure[0] };
+    if (child.killed) return { cause: `a hang of ${limitSeconds} s`, details: '' };
+    if (status !== 0) throw new Error(`${name} failed outside its tests\n${stderr}`);
+    if (!/^# pass [1-9]/m.test(stdout))
+      throw new Error(`${name} ran no test: all are skipped, or none matches the pattern`);
+    return null;
+  } finally {
+    killProcessesUsing(temporary);
+    removeTree(temporary);
+  }
+};
