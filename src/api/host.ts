@@ -313,7 +313,7 @@ export const corpusOptions = async (
     );
   // With a chosen placeholder, braces name no column.
   const command = options.placeholder === undefined ? options.command : [];
-  const onValues = shellSyntaxWarner(options, namesFile, (text) => log.warn({}, text));
+  const onValues = shellSyntaxWarner(options, namesFile, (text, fields) => log.warn(fields, text));
   const values = host.values
     ? new Values(host.values, {
         command,

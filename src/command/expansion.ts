@@ -231,6 +231,9 @@ export const commandExpander = (
 const refusalOf = ({ text }: Slot, { where, remedy = safeForm }: Limit): string =>
   `not run: ${text} stands ${where}, and this path cannot be quoted there; ${remedy(text)}`;
 
+/** Matches `day one.txt`, but neither `-o a.out` nor `a.c b.c`. */
+const LIKE_FILE_NAME = /^[^-.][^.]*\.[a-z]\S*$/i;
+
 /** Whether the script builds a file name from the slot at `at`, as `>{}`, `in/{}` and `{}.txt` do. */
 const isInFileName = (parts: Argument, at: number): boolean => {
   const [before, after] = [parts[at - 1], parts[at + 1]];
@@ -247,7 +250,7 @@ const isInFileName = (parts: Argument, at: number): boolean => {
 export const shellSyntaxWarner = (
   source: CommandSource,
   namesFile: NamesFile,
-  warn: (text: string) => void,
+  warn: (text: string, fields: { overridesQuiet: boolean }) => void,
   from?: CommandValues['from'],
 ): ((parameters: Parameters) => void) => {
   // If a placeholder is the whole script, its values are meant as code.
@@ -264,12 +267,14 @@ export const shellSyntaxWarner = (
     for (const { text, word, place, isName } of slots)
       for (const [at, value] of (replacementOf(word, values) ?? []).entries()) {
         const isCode = holdsSyntax(value, place);
-        const isSplit = isName && place.quoting === 'bare' && /[ \t]/.test(value);
+        const isSplit =
+          (isName || LIKE_FILE_NAME.test(value)) && place.quoting === 'bare' && /[ \t]/.test(value);
         if (!(isCode || isSplit) || namesFile(wholeValuesOf(word, values)[at] ?? '')) continue;
         const shown = shortened(escapeRawBytes(value), VALUE_BYTES_SHOWN, 'beginning');
         const reading = isCode ? 'code' : 'several words';
         warn(
           `the shell reads the value ${shown} of ${text} as ${reading}; if it is text, ${safeForm(text)}`,
+          { overridesQuiet: isSplit },
         );
         slots = [];
         return;

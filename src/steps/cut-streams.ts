@@ -11,9 +11,14 @@ import { join } from 'node:path';
 import { cachedStatus } from '../fs/status.ts';
 
 export const REMEDY_FOR_CUT =
-  'run that step again with --rerun all and a higher --max-output, or let it write into {out}';
+  'run the step that printed it again with --rerun all and a higher --max-output, or let it write into {out}';
 
-const PLACEHOLDER = '[flockstep: this output is withheld, because --max-output has cut it]\n';
+/** `wc -c` reads a file only if its size is a multiple of the page size. */
+const PLACEHOLDER = '[flockstep: --max-output has cut this output]\n'.padEnd(65_536);
+
+/** `mv` and `cp -r` pass the link on to {out}, where it stands for a cut stream in the next step too. */
+export const isPlaceholder = (target: string): boolean =>
+  /\/flockstep-cut-\w+\/stdout$/.test(target);
 
 /** Those of attempts that were abandoned stay until the process exits. */
 const directories = new Set<string>();
@@ -60,13 +65,13 @@ export class CutStreams {
   private wasRead = false;
 
   get cause(): string {
-    const others = this.count > 1 ? ` and of ${this.count - 1} more` : '';
-    return `the standard output of ${this.first}${others} is cut (${REMEDY_FOR_CUT})`;
+    const others = this.count > 1 ? `, like ${this.count - 1} more` : '';
+    return `${this.first} is cut${others} (${REMEDY_FOR_CUT})`;
   }
 
   /** Returns the target for the link, or null if this host cannot notice a read. */
-  add(item: string): string | null {
-    this.first ||= item;
+  add(label: string): string | null {
+    this.first ||= label;
     this.count += 1;
     this.directory ??= makePlaceholder('/dev/shm') ?? makePlaceholder(tmpdir());
     return this.directory === null ? null : placeholderIn(this.directory);

@@ -196,7 +196,7 @@ export class EarlierResults {
       this.hasWarnedOfCut = true;
       this.warn(
         `${name} has only a part of the standard output of ${row.name}, ` +
-          `which this step cannot read; if it needs that, ${REMEDY_FOR_CUT}`,
+          `so this step does not get it; if it needs it, ${REMEDY_FOR_CUT}`,
       );
     }
     return outputDigest(record, output);

@@ -23,7 +23,7 @@ import { storeError } from '../records/errors.ts';
 import { VISIBILITY_TIMEOUT_MS } from '../records/limits.ts';
 import { isCut, type Result } from '../records/result.ts';
 import { bytesOfText } from '../words/bytes.ts';
-import { CutStreams } from './cut-streams.ts';
+import { CutStreams, isPlaceholder } from './cut-streams.ts';
 import { DamageCheck } from './damage.ts';
 import { labelsOf, type Member, type References } from './items.ts';
 import { clone, LinkedFiles } from './large-files.ts';
@@ -85,8 +85,8 @@ const putFile = async (
   if (attributes !== undefined) setAttributes(target, attributes);
 };
 
-const linkToPlaceholder = (item: string, { cut }: Target): Content & { readonly size: number } => {
-  const target = cut.add(item);
+const linkToPlaceholder = (label: string, { cut }: Target): Content & { readonly size: number } => {
+  const target = cut.add(label);
   if (target === null) throw new Refusal(cut.cause);
   return { target, size: 0 };
 };
@@ -170,13 +170,13 @@ export class InputDirectories {
     const { files, directories } = layoutOf(record, job.output, folder);
     if (![...files.keys(), ...directories.keys()].every((path) => tree.fits(path)))
       throw new Refusal(`a path in its result of ${job.name} is too long`);
-    const item = `${record?.name ?? 'an item'} in ${job.name}`;
     const cutPath = record !== null && isCut(record.stdout) ? `${folder}/stdout` : null;
     for (const [path, stored] of files) {
       await yieldIfDue();
       tree.makeDirectory(dirname(checked(path)));
-      const label = `the file ${path.slice(folder.length + 1)} of ${item}`;
-      const file = path === cutPath ? linkToPlaceholder(item, target) : stored;
+      const label = `the file ${path.slice(folder.length + 1)} of ${record?.name ?? 'an item'} in ${job.name}`;
+      const isWithheld = path === cutPath || ('target' in stored && isPlaceholder(stored.target));
+      const file = isWithheld ? linkToPlaceholder(label, target) : stored;
       await putFile(tree.hostPath(path), file, label, target).catch((error: unknown) => {
         throw error instanceof Refusal ? error : storeError('write', `${tree.root}/${path}`, error);
       });

@@ -16,7 +16,12 @@ const valuesChecker = (
   log: Log,
   namesFile: NamesFile,
 ): ((parameters: Parameters) => void) => {
-  const warnOfSyntax = shellSyntaxWarner(source, namesFile, (text) => log.warn({}, text), []);
+  const warnOfSyntax = shellSyntaxWarner(
+    source,
+    namesFile,
+    (text, fields) => log.warn(fields, text),
+    [],
+  );
   let hasChecked = source.placeholder !== undefined;
   return (parameters) => {
     warnOfSyntax(parameters);

@@ -1,6 +1,6 @@
 /**
  * Every TypeScript and JavaScript example of the manual compiles, and ends by itself with status 0 as a
- * process of its own. Whether a process ends can depend on a race, so each example runs repeatedly.
+ * process of its own. Whether a process ends can depend on a race, so the long form repeats each example.
  */
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
@@ -20,7 +20,7 @@ interface Example {
   readonly text: string;
 }
 
-const REPETITIONS = amount('FLOCKSTEP_TEST_EXAMPLES', 2, 20);
+const REPETITIONS = amount('FLOCKSTEP_TEST_EXAMPLES', 1, 20);
 /** Its examples would submit to this machine's cluster. job-interface.test.ts runs them on an imitated one. */
 const SUBMITTING_PAGE = 'docs/how-to/jobs-from-code.md';
 const BLOCK = /^```(ts|typescript|m?js|javascript)\n([\s\S]*?)^```/gm;

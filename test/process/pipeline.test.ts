@@ -166,7 +166,7 @@ test('a command that reads a cut standard output fails, and one that reads only 
   const ofFiles = await shell.expect(
     0,
     'run --quiet --from a --output b',
-    'cat {}/n >>files; readlink {}/stdout >>placeholders; ls -L {}',
+    'cat {}/n >>files; readlink {}/stdout >>placeholders; cp -r {}/. {out}',
   );
   assert.match(ofFiles.stderr, /a has only a part of the standard output of 100000/);
   assert.deepEqual(shell.lines('files'), ['100000', '3']);
@@ -174,7 +174,9 @@ test('a command that reads a cut standard output fails, and one that reads only 
   // The pipe would hide a failure of `cat`.
   const counting = ['run --print --from a --gather --output c', 'cat {}/*/stdout | wc -l'] as const;
   const { stderr } = await shell.expect(1, ...counting);
-  assert.match(stderr, /failed: the standard output of 100000 in a is cut/);
+  assert.match(stderr, /failed: the file stdout of 100000 in a is cut/);
+  const third = await shell.expect(1, 'run --from b --output d', 'wc -c <{}/stdout~ | cat');
+  assert.match(third.stderr, /failed: the file stdout~ of 100000 in b is cut/);
   await shell.expect(0, 'run --output a --rerun all', ...first);
   assert.equal((await shell.expect(0, ...counting)).stdout, '100003\n');
 });

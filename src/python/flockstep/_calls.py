@@ -130,13 +130,16 @@ class Calls:
             self._identity = self._used.of(self._function)
         used = Fingerprint()
         parts = [self._identity, self._functions.context, used.of((args, kwargs))]
+        passes_definitions = bool(used.definitions)
         key = frozenset([*used.definitions, *used.modules])
         if key not in self._saved:
             used.definitions.update(self._used.definitions)
             used.modules.update(self._used.modules)
-            self._saved[key] = (*self._functions.save(self._function, used), used)
+            version, record = self._functions.save(self._function, used)
+            self._saved[key] = (used.with_namesakes(version, self._function), record, used)
         version, record, used = self._saved[key]
-        version = used.with_namesakes(version, (self._function, args, kwargs))
+        if passes_definitions:
+            version = used.with_namesakes(version, (args, kwargs))
         plain = None if kwargs else plain_json(list(args))
         return {
             "name": name_of_call(self._function, args, kwargs),

@@ -135,8 +135,9 @@ class Fingerprint:
         groups = collections.defaultdict(list)
         for key in bodies:
             definition = self.definitions[key]
-            # Properties and dataclasses give their functions one name, and each a fixed place.
-            if key not in self._accessors and "__create_fn__" not in definition.__qualname__:
+            # Same-named functions of properties, dataclasses and singledispatch have fixed places.
+            is_fixed = "__create_fn__" in definition.__qualname__ or definition.__name__ == "_"
+            if not is_fixed and key not in self._accessors:
                 groups[self.of(definition)].append(key)
         mixed = [keys for keys in groups.values() if len({bodies[key] for key in keys}) > 1]
         return frozenset(key for keys in mixed for key in keys)
