@@ -7,7 +7,7 @@
  * Everything of the rig stands below PLACE, as whoever is inside sees it: no record names a directory
  * of this one machine.
  *
- * Exit status: 0 all held, 1 something did not, 77 it could not be started.
+ * Exit status: 0 all held, 1 something did not or it could not be started.
  */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { spawnSync } from 'node:child_process';
@@ -29,7 +29,6 @@ import {
 } from './scenarios.ts';
 import { seeLockKinds } from './lock-kinds.ts';
 
-const SKIPPED = 77;
 const PLACE = '/run/rig';
 const RENEWALS_SHORT = 1;
 const RENEWALS_FULL = 3;
@@ -189,8 +188,8 @@ const main = async (): Promise<number> => {
   try {
     rig = await spec.up(PLACE);
   } catch (error) {
-    write({ skipped: (error as Error).message });
-    return SKIPPED;
+    write({ failed: `could not be started: ${(error as Error).message}` });
+    return 1;
   }
   const upSeconds = Math.round((performance.now() - startedMs) / 100) / 10;
   say(`started (${spec.title})`);

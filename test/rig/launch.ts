@@ -10,7 +10,7 @@ import { removeTree } from '../support/remove-tree.ts';
 export type Depth = 'short' | 'full' | 'latency' | 'calls' | 'items' | 'locks' | 'faults' | 'shell';
 
 export interface Launched {
-  /** 0 all held, 1 something did not, 77 it could not be started, 130 interrupted. */
+  /** 0 all held, 1 something did not or it could not be started, 130 interrupted. */
   readonly status: number;
   /** Null when it was killed before it wrote one. */
   readonly record: Found | null;

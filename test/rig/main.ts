@@ -14,8 +14,8 @@
  *   --shell NAME      a shell between the two mounts of a rig, A and B
  *   --mount A --mount B   two mounts of your own instead of a rig
  *
- * Exit status: 0 all that could be started held, 1 something did not, 2 usage. What cannot be started
- * here is skipped by name with its reason, and is not counted as passed.
+ * Exit status: 0 all held, 1 something did not, 2 usage. A rig that lacks a program, a device or root
+ * is skipped by name with its reason, and is not counted as passed.
  */
 import { parseArgs } from 'node:util';
 import { reasonToSkip, rigNamed, RIGS } from './catalogue.ts';
@@ -24,7 +24,6 @@ import { examineMounts } from './own.ts';
 import { saveRecord } from './records.ts';
 import { FAULT_NAMES, type RigSpec } from './rig.ts';
 
-const NOT_STARTED = 77;
 const INTERRUPTED = 130;
 const LOCK_RIGS = [
   'moosefs',
@@ -64,11 +63,6 @@ const examine = async (
     console.error(`${spec.name}: ${depth}`);
     const { status, record } = await launchRig(spec.name, depth, only);
     if (status === INTERRUPTED) return { verdict: 'interrupted', text: '' };
-    if (status === NOT_STARTED)
-      return {
-        verdict: 'skipped',
-        text: `could not be started: ${record?.skipped ?? 'no reason told'}`,
-      };
     if (options.save !== undefined && record !== null) saveRecord(options.save, spec.name, record);
     if (status !== 0) verdict = 'FAILED';
     if (record?.failed !== undefined) return { verdict, text: record.failed };

@@ -52,7 +52,6 @@ export interface RunRecord {
 /** What a rig hands back: the parts that it looked at, or why there are none. */
 export interface Found extends Partial<RunRecord> {
   /** It could not be started. */
-  readonly skipped?: string;
   readonly failed?: string;
   /** The last record of the product's own, byte for byte. */
   readonly evidence?: string;
@@ -68,7 +67,7 @@ const write = (path: string, value: unknown): void =>
   writeFileSync(path, `${JSON.stringify(value, null, 2)}\n`);
 
 export const saveRecord = (directory: string, name: string, found: Found): void => {
-  if (found.failed !== undefined || found.skipped !== undefined) return;
+  if (found.failed !== undefined) return;
   mkdirSync(directory, { recursive: true });
   const { evidence, ...record } = found;
   // Byte for byte as the product wrote it: its digest can be checked.

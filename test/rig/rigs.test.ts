@@ -1,11 +1,11 @@
 /**
  * Real shared file systems, in short: the lock is proved between two clients and renewed once, and a
- * small job with feedback is done. A rig that cannot be started here is skipped by name.
+ * small job with feedback is done. A rig that lacks a program, a device or root is skipped by name.
  *
- * The long form, with the demo, a killed master and faults in flight: `npm run test:rig`.
+ * All rigs, with the demo, a killed master and faults in flight: `npm run test:rig`.
  */
 import assert from 'node:assert/strict';
-import { spawn, spawnSync } from 'node:child_process';
+import { spawn } from 'node:child_process';
 import { mkdtempSync, readdirSync, readFileSync, readlinkSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -14,41 +14,36 @@ import { reasonToSkip, RIGS } from './catalogue.ts';
 import { repository } from './jobs.ts';
 import { launchRig } from './launch.ts';
 import { waitFor } from './rig.ts';
+import { command } from '../support/command.ts';
+import { isLong } from '../support/long.ts';
 
-/** As much as a run of the tests may spend on it; the others say so. */
+/** The real servers, and one stacked file system for each way to be refused. */
 const IN_TESTS = [
   'moosefs',
   'nfs4.2',
   'glusterfs',
-  'bindfs',
   'bindfs-no-forwarding',
-  'lying-fuse',
   'one-lock-fuse',
   'overlay-twins',
+  ...(isLong ? ['bindfs', 'lying-fuse'] : []),
 ];
-const NOT_STARTED = 77;
 
-for (const spec of RIGS) {
-  const later = IN_TESTS.includes(spec.name) ? false : 'in `npm run test:rig` only';
-  test(`${spec.name}: ${spec.title}`, { skip: later || reasonToSkip(spec) }, async (context) => {
+for (const spec of RIGS.filter(({ name }) => IN_TESTS.includes(name))) {
+  test(`${spec.name}: ${spec.title}`, { skip: reasonToSkip(spec) }, async () => {
     const { status, record } = await launchRig(spec.name, 'short');
-    if (status === NOT_STARTED) return context.skip(`not started: ${record?.skipped ?? ''}`);
     assert.equal(status, 0, record?.failed);
     if (spec.expected.kind === 'refused')
       assert.equal(record?.refusal?.status, spec.expected.status);
     else assert.equal(record?.qualification?.verified, true);
-    return undefined;
   });
 }
 
-test('the evidence that is kept in docs/evidence holds', () => {
+test('the evidence that is kept in docs/evidence holds', async () => {
   const place = join(repository, 'docs', 'evidence');
   const kept = readdirSync(place).filter((name) => /^(?!.*\.run\.).*\.json$/.test(name));
   assert.ok(kept.length > 0);
   for (const name of kept) {
-    const words = ['inspect', join(place, name), '--json'];
-    const cli = join(repository, 'dist', 'src', 'cli', 'main.js');
-    const { status, stdout } = spawnSync(process.execPath, [cli, ...words], { encoding: 'utf8' });
+    const { status, stdout } = await command(['inspect', join(place, name), '--json']);
     assert.equal(status, 0, `${name}: ${stdout}`);
   }
   for (const name of readdirSync(place)) {
@@ -111,7 +106,7 @@ test(
     // The rig itself, two mounts and what runs on them.
     await waitFor(() => processesOf(scratch).length >= 4, 'the rig and its mounts');
     starter.kill('SIGKILL');
-    await waitFor(() => processesOf(scratch).length === 0, 'its processes to be gone', 15_000);
+    await waitFor(() => processesOf(scratch).length === 0, 'its processes to be gone');
     assert.ok(!readFileSync('/proc/mounts', 'utf8').includes(scratch), 'no mount is left');
   },
 );
