@@ -46,6 +46,15 @@ export const MUTANTS: readonly Mutant[] = [
     pattern: /successor is submitted again/,
   },
   {
+    name: 'submit-refuses-a-large-inode',
+    reverts: '510e0e31',
+    file: 'allocations/submission.ts',
+    text: 'BigInt.asUintN(64, ',
+    replacement: 'BigInt.asIntN(64, ',
+    tests: ['process/large-inodes'],
+    pattern: /submit queues/,
+  },
+  {
     name: 'wait-gives-up-on-a-stalled-master',
     reverts: '61ff635f',
     file: 'api/status/wait.ts',
@@ -280,6 +289,15 @@ export const MUTANTS: readonly Mutant[] = [
     pattern: /classes of one name/,
   },
   {
+    name: 'swap-of-same-named-functions-is-missed',
+    reverts: 'ea7fc806',
+    file: 'python/flockstep/_fingerprint.py',
+    text: 'if not self._namesakes:',
+    replacement: 'if True:',
+    tests: ['process/python-namesakes'],
+    pattern: /changed places/,
+  },
+  {
     name: 'earlier-failures-count-against-max-failures',
     file: 'records/failure-limit.ts',
     text: 'counts.failed - failedBefore',
@@ -325,6 +343,15 @@ export const MUTANTS: readonly Mutant[] = [
     pattern: /run that begins later/,
   },
   {
+    name: 'step-reads-a-cut-stream',
+    reverts: '49b0c97d',
+    file: 'steps/input-directory.ts',
+    text: 'path === cutPath || ',
+    replacement: '',
+    tests: ['process/pipeline'],
+    pattern: /cut standard output/,
+  },
+  {
     name: 'step-digest-ignores-file-contents',
     file: 'steps/output.ts',
     text: 'file.path.slice(-64), ',
@@ -352,6 +379,15 @@ export const MUTANTS: readonly Mutant[] = [
     replacement: 'word',
     tests: ['process/command-text'],
     pattern: /odd names as text/,
+  },
+  {
+    name: 'value-that-names-a-file-is-split',
+    reverts: 'a31a1bd3',
+    file: 'work/assignment.ts',
+    text: '(options, versions?.port.namesFile)',
+    replacement: '(options)',
+    tests: ['process/command-text'],
+    pattern: /names a file/,
   },
   {
     name: 'released-attempt-leaves-its-long-output',

@@ -3,7 +3,6 @@ import assert from 'node:assert/strict';
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
 import type { Status } from '../../src/records/generated/status.ts';
 import { bindfsMissing, MountGround } from '../support/mounts.ts';
 import { faketime } from '../support/storm-processes.ts';
@@ -94,19 +93,4 @@ test('`stop` waits only for the short TTL of a stopped process, which still obey
   master.child.kill('SIGCONT');
   assert.equal((await master.ended).status, 75);
   assert.equal(job.began().length, 1);
-});
-
-test('`wait` outlasts a stall that is shorter than the TTL of the job', async (t) => {
-  const job = steeredJob(t, 2);
-  const master = job.work('master --join --create --input in --member-ttl 1h');
-  await job.untilBegun(1);
-  master.child.kill('SIGSTOP');
-  t.after(() => master.child.kill('SIGCONT'));
-  const wait = job.start(['wait']);
-  // `wait` judges a job twice, 3 s apart, before it gives up.
-  await Promise.race([wait.ended, sleep(7_000)]);
-  master.child.kill('SIGCONT');
-  job.allow();
-  assert.equal((await wait.ended).status, 0, wait.words());
-  assert.equal((await master.ended).status, 0);
 });

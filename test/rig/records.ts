@@ -51,7 +51,6 @@ export interface RunRecord {
 
 /** What a rig hands back: the parts that it looked at, or why there are none. */
 export interface Found extends Partial<RunRecord> {
-  /** It could not be started. */
   readonly failed?: string;
   /** The last record of the product's own, byte for byte. */
   readonly evidence?: string;

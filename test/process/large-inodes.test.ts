@@ -5,7 +5,7 @@ import { syncBuiltinESMExports } from 'node:module';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { isListed } from '../../src/doctor/locks.ts';
-import { imitateSlurm } from '../process/imitated-slurm.ts';
+import { imitateSlurm } from './imitated-slurm.ts';
 import { command } from '../support/command.ts';
 import { linesIn, temporaryDirectory } from '../support/fs.ts';
 
