@@ -1,11 +1,12 @@
 /** Real masters under the signals and environments of batch systems, which are imitated. */
 import assert from 'node:assert/strict';
-import { spawn, spawnSync } from 'node:child_process';
+import { execFile, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { promisify } from 'node:util';
 import { isSlurmWarning } from '../../src/allocations/systems/slurm-own-job.ts';
 import { isLong } from '../support/long.ts';
 import { PAST_SECOND_REQUEST_MS, untilDraining } from './batch/draining.ts';
@@ -117,9 +118,17 @@ describe('signals', { concurrency: 4 }, () => {
   });
 
   it('it does so too if CONT and TERM were pending together, which delivers TERM first', async (t) => {
-    const { running } = await runningInSlurm(t, 'COMPLETING');
-    for (const signal of ['SIGSTOP', 'SIGTERM', 'SIGCONT'] as const) running.child.kill(signal);
-    assert.deepEqual(await outcomeOf(running), [75, 0, 0]);
+    // Real signals may go to different threads, so the program emits them in this order itself.
+    const program = `
+      import { onStopSignals } from '${import.meta.resolve('../../src/cli/stop-requests.js')}';
+      onStopSignals((signal) => console.log(signal));
+      process.emit('SIGTERM', 'SIGTERM');
+      process.emit('SIGCONT', 'SIGCONT');
+      setTimeout(() => {}, 1000);`;
+    const env = { ...JOB, PATH: pathWith(makeGround(t, 0), 'squeue', 'echo 7 COMPLETING') };
+    const words = ['--input-type=module', '--eval', program];
+    const { stdout } = await promisify(execFile)(process.execPath, words, { env });
+    assert.equal(stdout, 'SIGTERM\nSIGTERM\n', 'a second request follows the first');
   });
 
   it('the time limit after a warning ends the commands', async (t) => {

@@ -203,12 +203,12 @@ test('a deleted input directory is the first cause, and is notified once', async
 
 test('an allocation that is replaced notifies nobody', async (context) => {
   const { run, call, ran } = setUp(context);
-  const command = `sh -c '[ -e once ] || { touch once; warn-master; flockstep status >status; }'`;
+  const untilShown = 'until flockstep status | grep -q stopping; do sleep 1; done';
+  const command = `sh -c '[ -e once ] || { touch once; warn-master; ${untilShown}; }'`;
   await call(
     `flockstep submit --workers 1 --notify 'echo $FLOCKSTEP_EVENT >>ran' -- ${command} ::: 1 2`,
   );
   run('echo $$ >pid; exec begin 1', 75);
-  assert.match(run('cat status'), /stopping/);
   assert.equal(ran(), '');
   run('begin 1');
   assert.equal(ran(), 'done');

@@ -5,7 +5,7 @@ import threading
 import unittest
 
 import flockstep
-from support import held, lines, note, python, until
+from support import held, lines, note, python, releasing_held, until
 
 # More calls than ProcessPoolExecutor hands to its two workers in advance.
 FILLERS = 8
@@ -13,7 +13,7 @@ FILLERS = 8
 
 class Suite:
     def test_one_pool_submits_maps_waits_cancels_and_shuts_down(self):
-        with self.executor(max_workers=2) as pool:
+        with self.executor(max_workers=2) as pool, releasing_held():
             self.submit_and_map_give_results_and_exceptions(pool)
             self.wait_and_as_completed_keep_their_timeouts(pool)
             self.only_a_waiting_call_can_be_cancelled(pool)
@@ -22,9 +22,10 @@ class Suite:
         self.assertEqual(lines("ran"), [])
 
     def fill(self, pool, name):
-        running = [pool.submit(held, name) for _ in range(FILLERS)]
+        """Occupies both workers first, because calls start only approximately in order."""
+        running = [pool.submit(held, name) for _ in range(2)]
         until(lambda: running[0].running() and lines("begun").count(name) == 2)
-        return running
+        return running + [pool.submit(held, name) for _ in range(FILLERS - 2)]
 
     def submit_and_map_give_results_and_exceptions(self, pool):
         self.assertEqual(pool.submit(dict, fn=1, self=(2,)).result(), {"fn": 1, "self": (2,)})
@@ -66,11 +67,10 @@ class Suite:
         self.assertEqual(list(order), [slow])
 
     def only_a_waiting_call_can_be_cancelled(self, pool):
-        waiting = [pool.submit(held, "w") for _ in range(FILLERS)]
+        waiting = self.fill(pool, "w")
         victim = pool.submit(note, "ran")
         # The pool of Python 3.9 does not cancel the call that has timed out.
         abandoned = pool.map(note, ["timed out", "ran", "ran"], timeout=0)
-        until(lambda: waiting[0].running() and lines("begun").count("w") == 2)
         self.assertFalse(waiting[0].cancel())
         self.assertRaises(futures.TimeoutError, next, abandoned)
         self.assertTrue(victim.cancel() and victim.cancelled() and victim.cancel())

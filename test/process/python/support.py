@@ -1,4 +1,5 @@
 """Each test runs in a process and an empty directory of its own (../python-executor.test.ts)."""
+import contextlib
 import os
 import pathlib
 import subprocess
@@ -32,8 +33,17 @@ def write(file, text):
 def held(name):
     """Runs until a file of this name exists."""
     note("begun", name)
-    until(lambda: os.path.exists(name))
+    until(lambda: os.path.exists(name) or os.path.exists("released"))
     return name
+
+
+@contextlib.contextmanager
+def releasing_held():
+    """Ends all held calls at the end of the block, so that a pool's shutdown hides no failure."""
+    try:
+        yield
+    finally:
+        note("released")
 
 
 def run(*words, **variables):
