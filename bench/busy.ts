@@ -38,7 +38,6 @@ const SCENARIOS: readonly Scenario[] = [
   { items: 640, silentAfterMs: 7_000, options: ['--renew-interval', '10'] },
 ];
 const SHORT_SCENARIOS: readonly Scenario[] = [
-  { items: 64, silentAfterMs: null, options: [] },
   { items: 160, silentAfterMs: 1_000, options: ['--renew-interval', '3'] },
 ];
 

@@ -56,7 +56,8 @@ if (files.length === 0) {
 }
 
 const paths = files.map((file) => join(compiled, `${file}.test.js`));
-const runner = spawn(process.execPath, ['--test', ...options, ...paths], {
+// Test processes are too short to regain what inlining costs V8: a tenth of a simulation's time.
+const runner = spawn(process.execPath, ['--no-turbo-inlining', '--test', ...options, ...paths], {
   cwd: root,
   stdio: 'inherit',
 });

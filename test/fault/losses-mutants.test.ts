@@ -99,8 +99,18 @@ const CASES: readonly Case[] = [
   },
 ];
 
+/** One bug for each thing that the sweep models: data, names, failed syncs, results and reports. */
+const SHORT_FORM: ReadonlySet<FaultPoint> = new Set([
+  'no-data-sync',
+  'no-name-sync',
+  'failed-sync-retried',
+  'publish-before-commit',
+  'report-before-commit',
+]);
+const tried = CASES.filter(({ fault }) => isLong || SHORT_FORM.has(fault));
+
 describe('the crash sweep', { skip: !isTraceable() && 'strace traces nothing here' }, () => {
-  for (const { fault, job, loss, more, noticed } of CASES)
+  for (const { fault, job, loss, more, noticed } of tried)
     it(`finds ${fault}`, () => {
       const args = ['--job', job, '--loss', loss, '--until-failure', ...more];
       const { status, stdout, stderr } = spawnSync(

@@ -13,7 +13,7 @@ import assert from 'node:assert/strict';
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, describe, it } from 'node:test';
-import { buildShim, shimMissing } from '../../src/testing/index.ts';
+import { buildShim, shimMissing } from '../../src/testing/faults/index.ts';
 import { judge } from '../support/losses/judge.ts';
 import { FAILING_SYNCS, jobs } from '../support/losses/jobs.ts';
 import { strikeOne } from '../support/losses/one-master.ts';

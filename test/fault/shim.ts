@@ -9,7 +9,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before } from 'node:test';
-import { buildShim, shimMissing as whyMissing, type Shim } from '../../src/testing/index.ts';
+import { buildShim, shimMissing as whyMissing, type Shim } from '../../src/testing/faults/index.ts';
 
 export type { Shim };
 

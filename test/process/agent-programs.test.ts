@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
-import { openJob, readResults, type EndedResult } from '../../src/index.ts';
+import { openJob, readResults, type EndedResult } from 'flockstep';
 import { setUp } from './submit-place.ts';
 import { missingPrograms, repository } from './targets/support.ts';
 

@@ -11,8 +11,8 @@ import {
   directoryOf,
   makePlaces,
   resealed,
-  masterHere,
 } from './bad-input-helpers.ts';
+import { masterHere } from './masters-here.ts';
 import { makeGround, waitUntil } from './cli-helpers.ts';
 import { command } from '../support/command.ts';
 

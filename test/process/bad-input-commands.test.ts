@@ -10,9 +10,8 @@ import {
   directoryOf,
   makePlaces,
   visibleResults,
-  masterHere,
-  mastersHere,
 } from './bad-input-helpers.ts';
+import { masterHere, mastersHere } from './masters-here.ts';
 import { makeGround, reportIn, type Ground } from './cli-helpers.ts';
 import { command } from '../support/command.ts';
 

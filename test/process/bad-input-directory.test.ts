@@ -24,10 +24,9 @@ import {
   directoryOf,
   makePlaces,
   masterWords,
-  masterHere,
-  mastersHere,
   LONG_TTL_S,
 } from './bad-input-helpers.ts';
+import { masterHere, mastersHere } from './masters-here.ts';
 import { makeGround, type Ground } from './cli-helpers.ts';
 import { CLI } from '../support/processes.ts';
 import { mountSmall } from '../support/mounts.ts';

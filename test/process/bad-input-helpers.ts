@@ -4,18 +4,10 @@ import { mkdirSync, readdirSync, readFileSync } from 'node:fs';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
-import { parse } from '../../src/cli/flags/parse.ts';
-import { errorLine } from '../../src/cli/output.ts';
-import { failedOutcome, hostOptions } from '../../src/cli/run/run.ts';
-import { settingsOf } from '../../src/cli/run/settings.ts';
 import { sealRecord } from '../../src/records/envelope.ts';
-import { ERRORS, FlockstepError, type ErrorCode } from '../../src/records/errors.ts';
+import { ERRORS, type ErrorCode } from '../../src/records/errors.ts';
 import { openResult } from '../../src/records/result.ts';
-import { openHost } from '../../src/api/host.ts';
-import { silentLog } from '../../src/ports/log.ts';
-import { runMaster } from '../../src/master/master.ts';
 import { flockstep, reportIn, type Ended, type Ground, type Running } from './cli-helpers.ts';
-import { reportOf } from '../../src/job/report-record.ts';
 
 /** A member TTL for tests in which no living master may count as lost. */
 export const LONG_TTL_S = 30;
@@ -56,53 +48,6 @@ export const master = (
   words: MasterWords = {},
   options: { stdin?: string; cwd?: string } = {},
 ): Running => flockstep(context, masterWords(ground, words), options);
-
-/**
- * The same master inside this process, with the same words, files and helpers: what it ends with, as the
- * command would tell it, at a fraction of the price. The way from there to the shell is seen by `master`.
- * Many share one event loop, so each has more time.
- */
-export const masterHere = async (
-  context: TestContext,
-  ground: Ground,
-  words: MasterWords = {},
-): Promise<Ended> => {
-  const result = parse(masterWords(ground, { ttlS: LONG_TTL_S, ...words }), {});
-  assert.equal(result.kind, 'command');
-  const settings = settingsOf(
-    result.parsed,
-    { kind: 'none', run: null },
-    { directory: ground.path, processors: 1, randomRun: 'f'.repeat(32) },
-  );
-  const stop = new AbortController();
-  const control = { drain: stop.signal, now: stop.signal, onEvent: () => undefined };
-  const running = openHost(hostOptions(settings, silentLog), settings.master)
-    .then((ports) => runMaster(settings.master, ports, control))
-    .catch(failedOutcome);
-  context.after(async () => {
-    stop.abort();
-    await running;
-  });
-  const outcome = await running;
-  const { error, exitCode } = outcome;
-  return {
-    status: exitCode,
-    stdout: JSON.stringify(reportOf(outcome, { run: settings.master.run, elapsedMs: 0 })),
-    stderr: error === null ? '' : `${errorLine(new FlockstepError(error.code, error.message))}\n`,
-  };
-};
-
-/** All masters of one run inside this process, by rank. */
-export const mastersHere = (
-  context: TestContext,
-  ground: Ground,
-  words: MasterWords & { readonly size: number },
-): Promise<Ended[]> =>
-  Promise.all(
-    Array.from({ length: words.size }, (_, rank) =>
-      masterHere(context, ground, { ...words, rank }),
-    ),
-  );
 
 /** All masters of one run, ranks given. */
 export const masters = (

@@ -10,8 +10,8 @@ import {
   assertRefused,
   makePlaces,
   visibleResults,
-  masterHere,
 } from './bad-input-helpers.ts';
+import { masterHere } from './masters-here.ts';
 import { printable } from '../../src/words/words.ts';
 import { flockstep, makeGround, reportIn, waitUntil } from './cli-helpers.ts';
 import { command } from '../support/command.ts';

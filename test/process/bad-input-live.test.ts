@@ -24,11 +24,11 @@ import {
   assertRefused,
   directoryOf,
   makePlaces,
-  mastersHere,
   LONG_TTL_S,
   allEnded,
   masters,
 } from './bad-input-helpers.ts';
+import { mastersHere } from './masters-here.ts';
 import { makeGround, waitUntil, type Ground, type Running } from './cli-helpers.ts';
 import { isLong } from '../support/long.ts';
 import { runAsClient } from '../support/synthetic-client.ts';

@@ -16,10 +16,9 @@ import {
   visibleResults,
   masterWords,
   type MasterWords,
-  masterHere,
-  mastersHere,
   LONG_TTL_S,
 } from './bad-input-helpers.ts';
+import { masterHere, mastersHere } from './masters-here.ts';
 import { makeGround, reportIn, waitUntil, type Ground, begun } from './cli-helpers.ts';
 import { untilListed } from '../support/listed.ts';
 import { isLong } from '../support/long.ts';

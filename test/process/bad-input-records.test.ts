@@ -27,15 +27,14 @@ import {
   assertRefused,
   directoryOf,
   makePlaces,
-  masterHere,
   masters,
   masterWords,
   resealed,
   visibleResults,
   type MasterWords,
-  mastersHere,
   LONG_TTL_S,
 } from './bad-input-helpers.ts';
+import { masterHere, mastersHere } from './masters-here.ts';
 import { flockstep, makeGround, waitUntil, type Ended, type Ground } from './cli-helpers.ts';
 import { temporaryDirectory } from '../support/fs.ts';
 import { untilListed } from '../support/listed.ts';

@@ -48,7 +48,7 @@ test('the shortest benchmark of busy workers has both figures, or names what is 
   const { busy } = JSON.parse(readFileSync(json, 'utf8')) as BenchRecord;
   const { rows = [], skipped = [] } = busy ?? {};
   if (skipped.length > 0) return t.skip(skipped.join());
-  assert.equal(rows.length, 2);
+  assert.equal(rows.length, 1);
   for (const { name, busyPercent, pauseSeconds } of rows)
     assert.ok(busyPercent > 0 && busyPercent <= 100 && pauseSeconds > 0, name);
 });

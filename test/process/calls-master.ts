@@ -4,10 +4,9 @@
  */
 import { appendFileSync, existsSync, readFileSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
-import { defineProcedure, openHost } from '../../src/api/host.ts';
+import { defineProcedure, openHost, runMaster } from 'flockstep';
 import { silentLog } from '../../src/ports/log.ts';
 import type { Calls } from '../../src/calls/service.ts';
-import { runMaster } from '../../src/master/master.ts';
 import { MASTER_DEFAULTS } from '../../src/master/options.ts';
 
 export interface CallsPlan {

@@ -4,7 +4,7 @@ import fs from 'node:fs';
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { readResults } from '../../src/api/results.ts';
+import { readResults } from 'flockstep';
 import { command as inProcess } from '../support/command.ts';
 import { askUntil, flockstep, makeGround } from './cli-helpers.ts';
 

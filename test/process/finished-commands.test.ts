@@ -4,7 +4,7 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 import type { ItemResult } from '../../src/job/results/item-result.ts';
-import { readResults } from '../../src/index.ts';
+import { readResults } from 'flockstep';
 import { command } from '../support/command.ts';
 import { flockstep, makeGround, waitUntil, type Ended, type Running } from './cli-helpers.ts';
 import { recordsIn } from './job-files.ts';

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
-import { openJob, type EndedResult, type JobInputs } from '../../src/index.ts';
+import { openJob, type EndedResult, type JobInputs } from 'flockstep';
 import { command } from '../support/command.ts';
 import { setUp } from './submit-place.ts';
 import { cliArgv, repository, start } from './targets/support.ts';

@@ -3,10 +3,10 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join as joinPath } from 'node:path';
 import { test, type TestContext } from 'node:test';
-import { join, type Cluster, type FlockstepError, type JoinOptions } from '../../src/index.ts';
+import { join, type Cluster, type FlockstepError, type JoinOptions } from 'flockstep';
 import { outputLayout } from '../../src/records/output-layout.ts';
 import { openResult } from '../../src/records/result.ts';
-import { startCluster } from '../../src/testing/index.ts';
+import { startCluster } from 'flockstep/testing';
 import { makeGround, type Ground } from './cli-helpers.ts';
 import { isLong } from '../support/long.ts';
 

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { readResults } from '../../src/index.ts';
+import { readResults } from 'flockstep';
 import { isLong } from '../support/long.ts';
 import { command } from '../support/command.ts';
 import { flockstep, makeGround, reportIn, type Ground } from './cli-helpers.ts';

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
-import { buildShim, shimMissing } from '../../src/testing/index.ts';
+import { buildShim, shimMissing } from '../../src/testing/faults/index.ts';
 import { isLong } from '../support/long.ts';
 import { command } from '../support/command.ts';
 import { flockstep, makeGround, masterOf, waitUntil } from './cli-helpers.ts';

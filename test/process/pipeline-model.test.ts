@@ -9,7 +9,7 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { readResults } from '../../src/index.ts';
+import { readResults } from 'flockstep';
 import { SeededRandom } from '../../src/sim/random.ts';
 import { amount, isLong } from '../support/long.ts';
 import { Shell } from './pipeline-helpers.ts';

@@ -7,7 +7,7 @@ import { runProgram } from '../../src/allocations/program.ts';
 import { StoredSubmission } from '../../src/allocations/submission.ts';
 import { pbs } from '../../src/allocations/systems/pbs.ts';
 import { openCoordinationForReading } from '../../src/fs/open.ts';
-import { readResults } from '../../src/index.ts';
+import { readResults } from 'flockstep';
 import { ResultRecords } from '../../src/job/results/records.ts';
 import { outputDigest } from '../../src/steps/output.ts';
 import { temporaryDirectory } from '../support/fs.ts';

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { openCoordinationForReading } from '../../src/fs/open.ts';
-import { readResults } from '../../src/index.ts';
+import { readResults } from 'flockstep';
 import { layout } from '../../src/records/layout.ts';
 import { EarlierResults } from '../../src/steps/earlier-results.ts';
 import { openStep } from '../../src/steps/step.ts';

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { readResults } from '../../src/index.ts';
+import { readResults } from 'flockstep';
 import { command } from '../support/command.ts';
 import { makeGround } from './cli-helpers.ts';
 

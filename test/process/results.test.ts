@@ -5,7 +5,7 @@ import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { readResults, type ItemResult } from '../../src/index.ts';
+import { readResults, type ItemResult } from 'flockstep';
 import { NOT_MEASURED } from '../../src/job/results/measures.ts';
 import { segmentStart } from '../../src/records/segment.ts';
 import { command } from '../support/command.ts';

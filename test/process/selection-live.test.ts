@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { renameSync, rmSync } from 'node:fs';
 import { test } from 'node:test';
-import { join, type Cluster } from '../../src/index.ts';
+import { join, type Cluster } from 'flockstep';
 import { waitUntil, type Running } from './cli-helpers.ts';
 import { COMMAND, outcomeOf, Project } from './second-run-helpers.ts';
 

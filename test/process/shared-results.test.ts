@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { readResults } from '../../src/index.ts';
+import { readResults } from 'flockstep';
 import { steeredJob } from './steering-helpers.ts';
 
 test('readResults gives the results of all jobs that publish in one directory', async (t) => {

@@ -6,7 +6,7 @@ import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
-import { readResults } from '../../src/index.ts';
+import { readResults } from 'flockstep';
 import type { Status } from '../../src/records/generated/status.ts';
 import type { Why } from '../../src/records/generated/why.ts';
 import { workbookOf } from '../unit/support/workbook.ts';

@@ -6,7 +6,7 @@ import assert from 'node:assert/strict';
 import { existsSync, utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { openHost, runMaster } from '../../src/index.ts';
+import { openHost, runMaster } from 'flockstep';
 import { COMMANDS } from '../../src/cli/flags/table.ts';
 import type { Status } from '../../src/records/generated/status.ts';
 import { golden, maskRun } from '../support/golden.ts';

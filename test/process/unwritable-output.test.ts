@@ -8,7 +8,7 @@ import { text } from 'node:stream/consumers';
 import { test, type TestContext } from 'node:test';
 import { runCommand } from '../../src/cli/answer.ts';
 import { COMMANDS } from '../../src/cli/flags/table.ts';
-import { buildShim, shimMissing } from '../../src/testing/index.ts';
+import { buildShim, shimMissing } from '../../src/testing/faults/index.ts';
 import { command as inProcess } from '../support/command.ts';
 import { flockstep, makeGround, reportIn, type Ended, type Ground } from './cli-helpers.ts';
 import { isLong } from '../support/long.ts';

@@ -13,11 +13,10 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { procedures } from '../support/call-procedures.ts';
 import { GroupAppender, inLanes, journalLines } from './group-appends.ts';
-import { defineProcedure, openHost } from '../../src/api/host.ts';
+import { defineProcedure, openHost, runMaster } from 'flockstep';
 import { silentLog } from '../../src/ports/log.ts';
 import { layout } from '../../src/records/layout.ts';
 import type { Calls } from '../../src/calls/service.ts';
-import { runMaster } from '../../src/master/master.ts';
 import { MASTER_DEFAULTS } from '../../src/master/options.ts';
 import type { CallRates } from './scenarios.ts';
 

@@ -10,7 +10,7 @@
 import { mkdirSync, readdirSync, writeFileSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { defineProcedure, openHost } from '../../src/api/host.ts';
+import { defineProcedure, openHost, runMaster } from 'flockstep';
 import { silentLog } from '../../src/ports/log.ts';
 import { envelopeToken, exchangeToken, lockIdentity } from '../../src/records/digest.ts';
 import { layout } from '../../src/records/layout.ts';
@@ -21,7 +21,6 @@ import { PeerRegister, Peers } from '../../src/members/peers.ts';
 import { OwnRegister } from '../../src/members/register.ts';
 import { newFrameState } from '../../src/members/rules/register.ts';
 import type { Calls } from '../../src/calls/service.ts';
-import { runMaster } from '../../src/master/master.ts';
 import { MASTER_DEFAULTS } from '../../src/master/options.ts';
 import { quietly, rawCarrier, type RawCarrier, type Way } from './raw-carriers.ts';
 import type { WordTimes } from './scenarios.ts';

@@ -1,5 +1,5 @@
 /** What measured calls ask for: `bench.echo` has no effect, `bench.add` one in the journal. */
-import { defineProcedure } from '../../src/api/host.ts';
+import { defineProcedure } from 'flockstep';
 
 const NUMBER = {
   type: 'object',

@@ -9,7 +9,7 @@ import {
   type LyingFileSystem,
   type LyingMount,
   type LyingSettings,
-} from '../../src/testing/index.ts';
+} from '../../src/testing/faults/index.ts';
 
 export type { LyingMount, LyingSettings };
 

@@ -1,6 +1,5 @@
-import { openHost } from '../../src/api/host.ts';
+import { openHost, runMaster } from 'flockstep';
 import { RealIdentity, syntheticIdentity } from '../../src/fs/mount/identity.ts';
-import { runMaster } from '../../src/master/master.ts';
 import type { MasterOutcome } from '../../src/members/events.ts';
 import { MASTER_DEFAULTS, type MasterOptions } from '../../src/master/options.ts';
 import { silentLog } from '../../src/ports/log.ts';

@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { publishedResults, start } from '../process/targets/support.ts';
-import type { Shim } from '../../src/testing/index.ts';
+import type { Shim } from '../../src/testing/faults/index.ts';
 import { stormFault } from './storm-judge.ts';
 import {
   executionsOf,

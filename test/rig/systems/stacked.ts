@@ -1,7 +1,7 @@
 /** File systems stacked on a local directory, seen through two mounts: bindfs, overlays, and the one that lies. */
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { buildLyingFileSystem } from '../../../src/testing/index.ts';
+import { buildLyingFileSystem } from '../../../src/testing/faults/index.ts';
 import { CLIENT_NAMES } from '../network.ts';
 import { isMounted, mountClient, run, startDaemon, untilReady } from '../processes.ts';
 import type { Client, Rig, RigSpec } from '../rig.ts';

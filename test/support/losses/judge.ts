@@ -13,7 +13,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { join } from 'node:path';
-import { readResults } from '../../../src/index.ts';
+import { readResults } from 'flockstep';
 import { messageOf } from '../../../src/records/errors.ts';
 import { repair } from './damage.ts';
 import { writeTree, type Tree } from './disk.ts';

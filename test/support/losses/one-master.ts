@@ -5,7 +5,7 @@
 import { existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Shim } from '../../../src/testing/index.ts';
+import type { Shim } from '../../../src/testing/faults/index.ts';
 import { faultsIn, lastOf, resultsBelow, shownIn } from './judge.ts';
 import { jobs, layOut, type Job } from './jobs.ts';
 import { runProgram } from './record.ts';

@@ -14,7 +14,7 @@ import {
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';
-import { buildShim } from '../../../src/testing/index.ts';
+import { buildShim } from '../../../src/testing/faults/index.ts';
 import { Disk, linesOf, type Tree } from './disk.ts';
 import { FAILING_SYNCS, failedOf, jobs, layOut, type Job } from './jobs.ts';
 import { SHIM_RULES, actsOf, tracer, type Act } from './trace.ts';

@@ -1,0 +1,61 @@
+/** Runs masters inside the test's process. This loads most of the product, which takes a second. */
+import assert from 'node:assert/strict';
+import type { TestContext } from 'node:test';
+import { parse } from '../../src/cli/flags/parse.ts';
+import { errorLine } from '../../src/cli/output.ts';
+import { failedOutcome, hostOptions } from '../../src/cli/run/run.ts';
+import { settingsOf } from '../../src/cli/run/settings.ts';
+import { openHost } from '../../src/api/host.ts';
+import { silentLog } from '../../src/ports/log.ts';
+import { runMaster } from '../../src/master/master.ts';
+import { reportOf } from '../../src/job/report-record.ts';
+import { FlockstepError } from '../../src/records/errors.ts';
+import { LONG_TTL_S, masterWords, type MasterWords } from './bad-input-helpers.ts';
+import type { Ended, Ground } from './cli-helpers.ts';
+
+/**
+ * Like `master`, but inside this process, with the same words, files and helpers: what it ends with, as the
+ * command would tell it, at a fraction of the price. The way from there to the shell is seen by `master`.
+ * Many share one event loop, so each has more time.
+ */
+export const masterHere = async (
+  context: TestContext,
+  ground: Ground,
+  words: MasterWords = {},
+): Promise<Ended> => {
+  const result = parse(masterWords(ground, { ttlS: LONG_TTL_S, ...words }), {});
+  assert.equal(result.kind, 'command');
+  const settings = settingsOf(
+    result.parsed,
+    { kind: 'none', run: null },
+    { directory: ground.path, processors: 1, randomRun: 'f'.repeat(32) },
+  );
+  const stop = new AbortController();
+  const control = { drain: stop.signal, now: stop.signal, onEvent: () => undefined };
+  const running = openHost(hostOptions(settings, silentLog), settings.master)
+    .then((ports) => runMaster(settings.master, ports, control))
+    .catch(failedOutcome);
+  context.after(async () => {
+    stop.abort();
+    await running;
+  });
+  const outcome = await running;
+  const { error, exitCode } = outcome;
+  return {
+    status: exitCode,
+    stdout: JSON.stringify(reportOf(outcome, { run: settings.master.run, elapsedMs: 0 })),
+    stderr: error === null ? '' : `${errorLine(new FlockstepError(error.code, error.message))}\n`,
+  };
+};
+
+/** All masters of one run inside this process, by rank. */
+export const mastersHere = (
+  context: TestContext,
+  ground: Ground,
+  words: MasterWords & { readonly size: number },
+): Promise<Ended[]> =>
+  Promise.all(
+    Array.from({ length: words.size }, (_, rank) =>
+      masterHere(context, ground, { ...words, rank }),
+    ),
+  );
