@@ -1,7 +1,7 @@
 /** Whole masters renew the lock's proof while they work; its loss stops all of them alike. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { simulate, type LockMode, type SimulatedCommand } from '../../src/sim/index.ts';
+import { SHARED_ROOT, simulate, type LockMode, type SimulatedCommand } from '../../src/sim/index.ts';
 import type { MasterEvent } from '../../src/members/events.ts';
 import { inspect } from '../../src/text/inspect/inspect.ts';
 import { configurationFingerprint } from '../../src/records/digest.ts';
@@ -116,7 +116,7 @@ test('C6: a job that was stopped goes on with other options, whatever an old man
     const written = world.files.paths().filter((path) => path.includes('renewal'));
     assert.deepEqual(written, [], 'nothing holds a later run to the timing of this one');
     const manifest = oldManifest(epoch);
-    world.files.put(`epochs/${epoch}/renewal-configuration.json`, manifest);
+    world.files.put(`${SHARED_ROOT}/epochs/${epoch}/renewal-configuration.json`, manifest);
     for (const change of [{ renewIntervalMs: 300 }, { renewJitter: 0.3 }, { memberTtlMs: 2_400 }])
       assert.deepEqual(await run(change, 1), [epoch, (change.renewIntervalMs ?? 200) / 1000]);
 

@@ -24,8 +24,7 @@ import {
   directoryOf,
   makePlaces,
   masterWords,
-  LONG_TTL_S,
-} from './bad-input-helpers.ts';
+  } from './bad-input-helpers.ts';
 import { masterHere, mastersHere } from './masters-here.ts';
 import { makeGround, type Ground } from './cli-helpers.ts';
 import { CLI } from '../support/processes.ts';
@@ -121,7 +120,7 @@ const asNobody = (ground: Ground): { status: number | null; stderr: string; stdo
     'setpriv',
     [
       ...['--reuid', `${NOBODY}`, '--regid', `${NOBODY}`, '--clear-groups'],
-      ...[process.execPath, CLI, ...masterWords(ground, { ttlS: LONG_TTL_S })],
+      ...[process.execPath, CLI, ...masterWords(ground)],
     ],
     { encoding: 'utf8' },
   );

@@ -31,7 +31,7 @@ export const directoryOf = (ground: Ground): string => join(ground.path, 'dir');
 
 /** Words of one master; with --quiet, so that what went wrong is all that it says. */
 export const masterWords = (ground: Ground, words: MasterWords = {}): string[] => {
-  const { size = 1, rank = 0, run = 'one', ttlS = 2 } = words;
+  const { size = 1, rank = 0, run = 'one', ttlS = LONG_TTL_S } = words;
   return [
     ...['master', '--size', String(size), '--run-id', run],
     ...(rank === null ? [] : ['--rank', String(rank)]),

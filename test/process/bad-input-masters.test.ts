@@ -16,8 +16,7 @@ import {
   visibleResults,
   masterWords,
   type MasterWords,
-  LONG_TTL_S,
-} from './bad-input-helpers.ts';
+  } from './bad-input-helpers.ts';
 import { masterHere, mastersHere } from './masters-here.ts';
 import { makeGround, reportIn, waitUntil, type Ground, begun } from './cli-helpers.ts';
 import { untilListed } from '../support/listed.ts';
@@ -28,7 +27,6 @@ import { namesIn } from '../support/fs.ts';
 
 const patient = (ground: Ground): MasterWords => ({
   command: [ground.patient, '{}'],
-  ttlS: LONG_TTL_S,
 });
 
 const untilFirstAnnounced = (ground: Ground): Promise<void> =>
@@ -81,7 +79,7 @@ test('masters that were told different sizes or options refuse each other by nam
 test('two masters that claim one rank are refused by name, and the one beside them', async (t) => {
   const ground = makeGround(t, 3);
   makePlaces(ground);
-  const claim = (rank: number) => master(t, ground, { size: 3, rank, ttlS: LONG_TTL_S });
+  const claim = (rank: number) => master(t, ground, { size: 3, rank });
   const first = claim(0);
   // It has announced itself, so the two that come now see it, and it hears why they leave.
   await untilFirstAnnounced(ground);
@@ -146,7 +144,7 @@ test('three masters at one moment on an empty directory race for their ranks', a
     const ground = makeGround(t, 6);
     makePlaces(ground);
     const running = [0, 1, 2].map(() =>
-      master(t, ground, { size: 3, rank: null, ttlS: LONG_TTL_S }),
+      master(t, ground, { size: 3, rank: null }),
     );
     const ends = await allEnded(running);
     assert.deepEqual(
@@ -219,7 +217,7 @@ test('--fail-fast: TERM twice ends the commands now, and nothing counts as faile
 test('TERM while masters gather ends them at once, those beside too', async (t) => {
   const ground = makeGround(t, 3);
   makePlaces(ground);
-  const words = { size: 3, ttlS: LONG_TTL_S, more: ['--join-timeout', '3600'] };
+  const words = { size: 3, more: ['--join-timeout', '3600'] };
   const running = [0, 1].map((rank) => master(t, ground, { ...words, rank }));
   const registers = join(directoryOf(ground), 'registers');
   const areMeeting = (): boolean =>

@@ -32,8 +32,7 @@ import {
   resealed,
   visibleResults,
   type MasterWords,
-  LONG_TTL_S,
-} from './bad-input-helpers.ts';
+  } from './bad-input-helpers.ts';
 import { masterHere, mastersHere } from './masters-here.ts';
 import { flockstep, makeGround, waitUntil, type Ended, type Ground } from './cli-helpers.ts';
 import { temporaryDirectory } from '../support/fs.ts';
@@ -132,7 +131,6 @@ const jobWords = (ground: Ground, words: MasterWords = {}): MasterWords => ({
   // The command is part of what all masters must have equal, and every copy has its own path.
   command: ['sh', '-c', 'cat "$1"', 'sh', '{}'],
   more: ['--shards', '1'],
-  ttlS: LONG_TTL_S,
   ...words,
 });
 

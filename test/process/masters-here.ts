@@ -10,20 +10,19 @@ import { silentLog } from '../../src/ports/log.ts';
 import { runMaster } from '../../src/master/master.ts';
 import { reportOf } from '../../src/job/report-record.ts';
 import { FlockstepError } from '../../src/records/errors.ts';
-import { LONG_TTL_S, masterWords, type MasterWords } from './bad-input-helpers.ts';
+import { masterWords, type MasterWords } from './bad-input-helpers.ts';
 import type { Ended, Ground } from './cli-helpers.ts';
 
 /**
  * Like `master`, but inside this process, with the same words, files and helpers: what it ends with, as the
  * command would tell it, at a fraction of the price. The way from there to the shell is seen by `master`.
- * Many share one event loop, so each has more time.
  */
 export const masterHere = async (
   context: TestContext,
   ground: Ground,
   words: MasterWords = {},
 ): Promise<Ended> => {
-  const result = parse(masterWords(ground, { ttlS: LONG_TTL_S, ...words }), {});
+  const result = parse(masterWords(ground, words), {});
   assert.equal(result.kind, 'command');
   const settings = settingsOf(
     result.parsed,

@@ -40,7 +40,10 @@ export const breakJob = async (context: TestContext, broken: Break): Promise<Job
     assert.equal(outcome.summary?.verified, false, told);
   }
 
-  const counts = job.masters.map(({ renewals: { metrics } }) => [
+  // A fault within a generation may make it time out. Root then begins a view, which counts anew.
+  const failedView = Math.min(...job.masters.map(({ outcome }) => outcome.summary?.view ?? 0));
+  const inFailedView = job.masters.filter(({ outcome }) => outcome.summary?.view === failedView);
+  const counts = inFailedView.map(({ renewals: { metrics } }) => [
     metrics.generation,
     metrics.inFlightGeneration,
     metrics.attempts,
@@ -48,7 +51,7 @@ export const breakJob = async (context: TestContext, broken: Break): Promise<Job
     metrics.failures,
   ]);
   const [first = []] = counts;
-  for (const { outcome } of job.masters)
+  for (const { outcome } of inFailedView)
     assert.equal(
       outcome.summary?.generation,
       first[0],
