@@ -24,6 +24,12 @@ if (!existsSync(compiled)) {
 
 const { SETS, setOf, testFiles } = await import('../dist/test/support/sets.js');
 
+const NODE_FLAGS = [
+  // Test processes are too short to regain what inlining costs V8: a tenth of a simulation's time.
+  '--no-turbo-inlining',
+  `--import=${new URL('../dist/test/support/untracked-promises.js', import.meta.url).href}`,
+];
+
 const DEFAULTS = {
   // Tests with real processes often wait, so two more files keep the processors busy.
   '--test-concurrency': availableParallelism() + 2,
@@ -56,8 +62,7 @@ if (files.length === 0) {
 }
 
 const paths = files.map((file) => join(compiled, `${file}.test.js`));
-// Test processes are too short to regain what inlining costs V8: a tenth of a simulation's time.
-const runner = spawn(process.execPath, ['--no-turbo-inlining', '--test', ...options, ...paths], {
+const runner = spawn(process.execPath, [...NODE_FLAGS, '--test', ...options, ...paths], {
   cwd: root,
   stdio: 'inherit',
 });

@@ -19,7 +19,7 @@ import { temporaryDirectory } from '../support/fs.ts';
 import { runToEnd } from '../support/shimmed-run.ts';
 import { shimForSuite, shimMissing } from './shim.ts';
 import { command as runCommand } from '../support/command.ts';
-import { isLong } from '../support/long.ts';
+import { inLongForm, isLong } from '../support/long.ts';
 
 const ITEMS = 12;
 /** A call that fails for good is tried again for the member TTL. */
@@ -148,10 +148,10 @@ describe('runs under faults of the field', { skip: shimMissing, concurrency: 3 }
   it('row 23: a sync, a close or a write that fails late publishes nothing, and the run goes on later', async (test) => {
     const command = ['sh', '-c', 'cat "$1"; cp "$1" "$2/copy"', 'sh', '{}', '{out}'];
     for (const [rule, code] of [
-      ['fsync fail ENOSPC 3+ /.flockstep-stage/', 'E_NO_SPACE'],
+      ...inLongForm(['fsync fail ENOSPC 3+ /.flockstep-stage/', 'E_NO_SPACE']),
       ['fsync fail EIO 3+ /.flockstep-stage/', 'E_STORE'],
       ['write fail EDQUOT 3+ /out/results/', 'E_NO_SPACE'],
-      ['fsync fail EDQUOT 4+ /dir/tmp/', 'E_NO_SPACE'],
+      ...inLongForm(['fsync fail EDQUOT 4+ /dir/tmp/', 'E_NO_SPACE']),
     ] as const) {
       const ground = makeGround(test, ITEMS);
       const environment = { ...shim.alone(join(ground.path, 'rules'), [rule]) };

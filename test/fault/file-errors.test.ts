@@ -6,6 +6,7 @@ import { assertComplete, visibleResults } from '../process/bad-input-helpers.ts'
 import { makeGround, waitUntil, type Ended, type Ground } from '../process/cli-helpers.ts';
 import { runToEnd } from '../support/shimmed-run.ts';
 import { shimForSuite, shimMissing } from './shim.ts';
+import { inLongForm } from '../support/long.ts';
 
 const ITEMS = 16;
 /** How often a read is tried within 1.5 s, below the retry policy. */
@@ -37,7 +38,7 @@ describe('C4: file calls of one master fail', { skip: shimMissing, concurrency: 
     return { ends, ground };
   };
 
-  for (const rank of [0, 1])
+  for (const rank of [1, ...inLongForm(0)])
     it(`once, of rank ${rank}: nobody ends`, async (test) => {
       const { ends, ground } = await run(test, rank, [
         'write fail EIO 9 /dir/registers/',
@@ -76,7 +77,7 @@ describe('C4: file calls of one master fail', { skip: shimMissing, concurrency: 
 
   for (const [rank, rule] of [
     [0, 'write fail EIO 20+ /dir/registers/'],
-    [1, 'change fail EROFS 2+ /out/results/'],
+    ...inLongForm([1, 'change fail EROFS 2+ /out/results/']),
   ] as const)
     it(`for good, of rank ${rank} (${rule}): it ends alone, the other one completes the job`, async (test) => {
       const { ends, ground } = await run(test, rank, [rule], 6);

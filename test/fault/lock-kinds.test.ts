@@ -15,7 +15,7 @@ import {
 } from '../support/lying-mounts.ts';
 import { waitUntil } from '../support/wait.ts';
 import { command } from '../support/command.ts';
-import { isLong } from '../support/long.ts';
+import { inLongForm, isLong } from '../support/long.ts';
 
 const ITEMS = ['1', '2', '3', '4', '5', '6'];
 const ECHO = ['--', 'echo', '{}', ':::', ...ITEMS];
@@ -51,8 +51,7 @@ describe('kinds of lock between two mounts', { skip: lyingMissing, concurrency: 
   const FINISHING: readonly (readonly [LyingSettings, string, string])[] = [
     [{ flock: 'local' }, 'auto', 'fcntl'],
     [{ locks: 'hang' }, 'names', 'names'],
-    [{ flock: 'ENOSYS' }, 'auto', 'fcntl'],
-    [{ flock: 'hang' }, 'fcntl', 'fcntl'],
+    ...inLongForm([{ flock: 'ENOSYS' }, 'auto', 'fcntl'], [{ flock: 'hang' }, 'fcntl', 'fcntl']),
   ];
   for (const [settings, option, kind] of FINISHING)
     it(`${JSON.stringify(settings)}: --lock ${option} finishes with ${kind}`, async (test) => {

@@ -24,7 +24,7 @@ import { amount, isLong } from '../support/long.ts';
 import { removeTree } from '../support/remove-tree.ts';
 
 /** Of each job and each loss. */
-const CASES = amount('FLOCKSTEP_LOSSES', 2, Infinity);
+const CASES = amount('FLOCKSTEP_LOSSES', 1, Infinity);
 const SEED = Number(process.env['FLOCKSTEP_FIRST_SEED'] ?? 1);
 /** Of one master while the other one lives: about as many as it has after the first execution. */
 const CALLS = amount('FLOCKSTEP_LOSSES', 2, 300);

@@ -20,6 +20,7 @@ import {
 } from '../support/lying-mounts.ts';
 import { runToEnd, startRun } from '../support/shimmed-run.ts';
 import { linesIn } from '../support/fs.ts';
+import { inLongForm } from '../support/long.ts';
 
 const ITEMS = 16;
 
@@ -135,7 +136,10 @@ describe('modes of the lying file system', { skip: lyingMissing, concurrency: 2 
       register.close();
     });
 
-  const refusals: readonly LyingSettings[] = [{ changes: 'EROFS' }, { changes: 'EDQUOT' }];
+  const refusals: readonly LyingSettings[] = [
+    { changes: 'EDQUOT' },
+    ...inLongForm({ changes: 'EROFS' }),
+  ];
   for (const settings of refusals)
     it(`changes ${settings.changes} in the middle of a run: both masters stop, and it is resumed`, async (test) => {
       const pair = await pairOf(test);

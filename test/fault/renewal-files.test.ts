@@ -8,7 +8,7 @@ import { signalEach } from '../support/processes.ts';
 import { breakJob, NO_TIMEOUTS, type Break } from '../support/renewal-failure.ts';
 import { ITEMS, Job, type Settings } from '../support/renewal-job.ts';
 import { shimForSuite, shimMissing } from './shim.ts';
-import { isLong } from '../support/long.ts';
+import { inLongForm, isLong } from '../support/long.ts';
 import { waitUntil } from '../support/wait.ts';
 
 /** Of any view. */
@@ -77,13 +77,13 @@ const ROOT =
   /state root filesystem identity changed|directories of the job cannot be read|timed out waiting|did not begin in time/;
 
 const BETWEEN: readonly FileBreak[] = [
-  {
+  ...inLongForm<FileBreak>({
     ...BETWEEN_TWO,
     name: 'lock file replaced by a copy, between generations',
     masters: isLong ? 3 : 2,
     strike: replaceLock,
     text: /cluster lock path identity changed between generations/,
-  },
+  }),
   {
     ...BETWEEN_TWO,
     name: 'lock file unlinked, between generations',
@@ -135,12 +135,12 @@ const AMID: readonly FileBreak[] = [
     strike: (job) => amid(job, replaceLock),
     text: /cluster lock path identity changed/,
   },
-  {
+  ...inLongForm<FileBreak>({
     name: 'lock file unlinked, within a generation',
     masters: 2,
     strike: (job) => amid(job, unlinkLock),
     text: /ENOENT/,
-  },
+  }),
 ];
 
 const UNSHARE = ['unshare', '--mount', '--propagation', 'private'];

@@ -4,6 +4,7 @@ import { GRANTED_TWICE, LOCK_HANGS, ONE_LOCK_PER_CLIENT } from '../support/lock-
 import { breakJob, NO_TIMEOUTS } from '../support/renewal-failure.ts';
 import type { Job } from '../support/renewal-job.ts';
 import { shimForSuite, shimMissing } from './shim.ts';
+import { inLongForm } from '../support/long.ts';
 
 /** The lock that the proof is about, of any view; the short locks of the ledger stay honest. */
 const LOCK = '/cluster.';
@@ -31,27 +32,27 @@ const FAULTS: readonly Fault[] = [
     ranks: [1],
     text: GRANTED_TWICE,
   },
-  {
+  ...inLongForm({
     name: 'one lock for each client',
     masters: 2,
     rule: `flock single - * ${LOCK}`,
     text: ONE_LOCK_PER_CLIENT,
-  },
-  {
+  }),
+  ...inLongForm({
     // Of two masters the second one tries the first one's lock twice in a generation: while it is held, and after.
     name: 'never granted after a release',
     masters: 2,
     rule: [1, 2, 3, 4].map((view) => `flock deny - 2+ ${LOCK}${view}.1.lock`).join('\n'),
     ranks: [1],
     text: /reacquired failed: released lock state was contended/,
-  },
-  {
+  }),
+  ...inLongForm({
     name: 'a release that never arrives',
     masters: 2,
     rule: `close grant - * ${LOCK}\nunlock grant - * ${LOCK}`,
     ranks: [1],
     text: /(released|holder) lock state was contended/,
-  },
+  }),
   {
     name: 'ENOLCK on the root',
     masters: 2,

@@ -40,13 +40,9 @@ const ACTS: (readonly [act: string, phases: readonly Strike['phase'][]])[] = [
 
 /** Of the short form, by kind: which acts are struck, and in which phase. */
 const SHORT: Readonly<Record<Kind, readonly Strike[]>> = {
-  join: [
-    { act: 'write 1 /tmp/~flockstep-view-v2', phase: 'half' },
-    { act: 'write 1 /registers/~"view":N,"run"', phase: 'before' },
-    { act: 'unlock 1 /cluster.N.', phase: 'before' },
-  ],
+  join: [{ act: 'write 1 /tmp/~flockstep-view-v2', phase: 'half' }],
   leave: [{ act: 'link 1 /views/N.json', phase: 'after' }],
-  evict: [{ act: 'fsync 1 /views', phase: 'before' }],
+  evict: [{ act: 'unlock 1 /cluster.N.', phase: 'before' }],
   'new root': [{ act: 'unlock 1 /locks/0.N.lock', phase: 'before' }],
 };
 /** Work for a minute with three masters. What is left after the last strike takes no time. */

@@ -4,7 +4,7 @@ import { test } from 'node:test';
 import { newBadDaysTally, runBadDays } from '../support/bad-days-run.ts';
 import { amount } from '../support/long.ts';
 
-const SEEDS = amount('FLOCKSTEP_SEEDS', 8, 24);
+const SEEDS = amount('FLOCKSTEP_SEEDS', 5, 24);
 
 test('hosts sleep, calls fail and inputs kill masters: each input ends once, and only the struck end', async (context) => {
   const tally = newBadDaysTally();

@@ -150,8 +150,8 @@ for (const [index, kind] of KINDS.entries())
     }
   });
 
-for (const kind of KINDS.filter(({ isMomentary }) => isMomentary !== true))
-  for (const client of [0, 1])
+for (const [index, kind] of KINDS.filter(({ isMomentary }) => isMomentary !== true).entries())
+  for (const client of isLong ? [0, 1] : [kind.isOfRoot === true ? 0 : index % 2])
     test(`C4: ${kind.name} of ${client === 0 ? 'root' : 'a peer'} fail for good: the others complete the job`, async () => {
       const errors = rulesOf(kind, { errno: 'EIO', client, effect: 'before' });
       const { outcomes, texts } = await run(errors, `${kind.name} ${client}`);

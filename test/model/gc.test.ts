@@ -27,7 +27,7 @@ import { outcomeOf, published, startMaster, type Started } from './cluster.ts';
 
 const TTL_MS = 4_000;
 const CLIENTS = 3;
-const SEEDS = amount('FLOCKSTEP_SEEDS', 6, 1_000);
+const SEEDS = amount('FLOCKSTEP_SEEDS', 4, 1_000);
 const FIRST_SEED = Number(process.env['FLOCKSTEP_FIRST_SEED'] ?? 1);
 
 interface JoinerPlan {

@@ -71,8 +71,8 @@ const tell = ({ kinds, total }: Cost): string =>
     .join(', ')}`;
 
 for (const feedback of [false, true])
-  test(`an item${feedback ? ' that leaves others' : ''} costs few calls on files among 2 to 16 masters`, async (context) => {
-    for (const size of isLong ? [2, 8, 16] : [2, 16]) {
+  test(`an item${feedback ? ' that leaves others' : ''} costs few calls on files among few and many masters`, async (context) => {
+    for (const size of isLong ? [2, 8, 16] : [2, feedback ? 8 : 16]) {
       const cost = await costOf(size, feedback);
       context.diagnostic(`${size} masters: ${tell(cost)}`);
       assert.ok(cost.total <= CALLS_MAX[feedback ? 1 : 0], tell(cost));

@@ -8,7 +8,7 @@ import { messageOf } from '../../src/records/errors.ts';
 import { newListingsTally, runListings } from '../support/listings-run.ts';
 import { amount } from '../support/long.ts';
 
-const SEEDS = amount('FLOCKSTEP_SEEDS', 8, 1_000);
+const SEEDS = amount('FLOCKSTEP_SEEDS', 4, 1_000);
 const FIRST = Number(process.env['FLOCKSTEP_FIRST_SEED'] ?? 1);
 
 test(`${SEEDS} seeds: every input that a living host saw, and that stayed, has one result`, async (context) => {

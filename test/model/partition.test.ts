@@ -8,7 +8,7 @@ import type { MasterOutcome } from '../../src/members/events.ts';
 import { SeededRandom, simulate, type MasterExit } from '../../src/sim/index.ts';
 import { stormFault } from '../support/storm-judge.ts';
 import { Storm } from '../support/storm-world.ts';
-import { isLong } from '../support/long.ts';
+import { inLongForm, isLong } from '../support/long.ts';
 
 const SEEDS = isLong ? [1, 2] : [1];
 const TTL_MS = 6_000;
@@ -74,7 +74,7 @@ for (const share of isLong ? [0.3, 0.6] : [0.6])
     }
   });
 
-for (const times of [2, 5])
+for (const times of [2, ...inLongForm(5)])
   test(`sides that do not see each other for ${times} times the TTL: one side is dropped, and all finish together or stop`, async (context) => {
     for (const seed of SEEDS) {
       const { ends, isComplete, views, kept } = await parted(seed, times * TTL_MS);

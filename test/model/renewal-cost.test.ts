@@ -20,6 +20,7 @@ import { runMaster } from '../../src/master/master.ts';
 import { simulate } from '../../src/sim/index.ts';
 import { defaults, outcomeOf } from './cluster.ts';
 import { putInputs } from '../support/simulated.ts';
+import { inLongForm } from '../support/long.ts';
 
 const KINDS = [
   'registerWrites',
@@ -177,7 +178,7 @@ const generationOf = async (size: number): Promise<Counts[]> =>
 /** Heartbeats, and the main loop's own looks, that fall into the generation. */
 const SLACK = 10;
 
-const SIZES = [2, 4, 8, 16] as const;
+const SIZES = [2, 4, 8, ...inLongForm(16)];
 const { length: phases } = PHASE_NAMES;
 
 test('a generation costs root O(M) and a peer O(1) calls per phase', async (context) => {

@@ -1,7 +1,12 @@
 /** Whole masters renew the lock's proof while they work; its loss stops all of them alike. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { SHARED_ROOT, simulate, type LockMode, type SimulatedCommand } from '../../src/sim/index.ts';
+import {
+  SHARED_ROOT,
+  simulate,
+  type LockMode,
+  type SimulatedCommand,
+} from '../../src/sim/index.ts';
 import type { MasterEvent } from '../../src/members/events.ts';
 import { inspect } from '../../src/text/inspect/inspect.ts';
 import { configurationFingerprint } from '../../src/records/digest.ts';

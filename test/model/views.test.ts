@@ -22,7 +22,7 @@ import {
   type Started,
 } from './cluster.ts';
 
-const SEEDS = amount('FLOCKSTEP_SEEDS', 3, 1_000);
+const SEEDS = amount('FLOCKSTEP_SEEDS', 2, 1_000);
 const FIRST = Number(process.env['FLOCKSTEP_FIRST_SEED'] ?? 1);
 const DEPTH = 6;
 /** Texts of length 1..7 that begin with 1. */

@@ -6,6 +6,7 @@ import { master } from './bad-input-helpers.ts';
 import { makeGround, waitUntil, type Ground, type Running, begun } from './cli-helpers.ts';
 import { publishedResults } from './targets/support.ts';
 import { signalEach, withDescendants } from '../support/processes.ts';
+import { inLongForm } from '../support/long.ts';
 
 const ITEMS = 6;
 const TTL_S = 10;
@@ -31,7 +32,7 @@ const assertDone = async (running: readonly Running[], ground: Ground): Promise<
 };
 
 describe('bad days', { concurrency: true }, () => {
-  for (const size of [1, 2])
+  for (const size of [2, ...inLongForm(1)])
     test(`C3 ${size === 1 ? 'a master alone' : 'all masters'} may sleep for longer than the member TTL`, async (context) => {
       const ground = makeGround(context, ITEMS);
       const masters = startMasters(context, ground, size);

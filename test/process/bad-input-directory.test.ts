@@ -24,7 +24,7 @@ import {
   directoryOf,
   makePlaces,
   masterWords,
-  } from './bad-input-helpers.ts';
+} from './bad-input-helpers.ts';
 import { masterHere, mastersHere } from './masters-here.ts';
 import { makeGround, type Ground } from './cli-helpers.ts';
 import { CLI } from '../support/processes.ts';

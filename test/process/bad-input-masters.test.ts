@@ -16,7 +16,7 @@ import {
   visibleResults,
   masterWords,
   type MasterWords,
-  } from './bad-input-helpers.ts';
+} from './bad-input-helpers.ts';
 import { masterHere, mastersHere } from './masters-here.ts';
 import { makeGround, reportIn, waitUntil, type Ground, begun } from './cli-helpers.ts';
 import { untilListed } from '../support/listed.ts';
@@ -143,9 +143,7 @@ test('three masters at one moment on an empty directory race for their ranks', a
   for (let round = 0; round < ROUNDS; round++) {
     const ground = makeGround(t, 6);
     makePlaces(ground);
-    const running = [0, 1, 2].map(() =>
-      master(t, ground, { size: 3, rank: null }),
-    );
+    const running = [0, 1, 2].map(() => master(t, ground, { size: 3, rank: null }));
     const ends = await allEnded(running);
     assert.deepEqual(
       ends.map(({ status }) => status),

@@ -32,7 +32,7 @@ import {
   resealed,
   visibleResults,
   type MasterWords,
-  } from './bad-input-helpers.ts';
+} from './bad-input-helpers.ts';
 import { masterHere, mastersHere } from './masters-here.ts';
 import { flockstep, makeGround, waitUntil, type Ended, type Ground } from './cli-helpers.ts';
 import { temporaryDirectory } from '../support/fs.ts';
@@ -292,8 +292,11 @@ const checkKind = async (t: TestContext, kind: Kind, template: Ground): Promise<
     const good = spoil(path, mutation);
     const words = jobWords(ground);
     const isStored = kind.name === 'a stored input';
-    // One of them meets two masters; the code is the same on both. A single master reads no copy of an input.
-    const ends = await mastersHere(t, ground, { ...words, size: index === 0 || isStored ? 2 : 1 });
+    // In the long form, one of them meets two masters. A single master reads no copy of an input.
+    const ends = await mastersHere(t, ground, {
+      ...words,
+      size: (index === 0 && isLong) || isStored ? 2 : 1,
+    });
     assertNamed(ends, path, name);
     if (index > 1) return;
     if (index === 0 || kind.away === null) putBack(path, good);

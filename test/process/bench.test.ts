@@ -7,6 +7,7 @@ import { test } from 'node:test';
 import { promisify } from 'node:util';
 import type { BenchRecord } from '../../bench/page.ts';
 import { temporaryDirectory } from '../support/fs.ts';
+import { isLong } from '../support/long.ts';
 
 const main = resolve(import.meta.dirname, '../../bench/main.js');
 const run = promisify(execFile);
@@ -53,18 +54,20 @@ test('the shortest benchmark of busy workers has both figures, or names what is 
     assert.ok(busyPercent > 0 && busyPercent <= 100 && pauseSeconds > 0, name);
 });
 
-test('the shortest benchmarks of large jobs have a time and a memory for each command', async (t) => {
-  const json = join(temporaryDirectory(t), 'result.json');
-  await run(process.execPath, [main, '--short', '--only', 'open', 'done', '--json', json]);
+// These measure 21 commands, each in a process of its own.
+if (isLong)
+  test('the shortest benchmarks of large jobs have a time and a memory for each command', async (t) => {
+    const json = join(temporaryDirectory(t), 'result.json');
+    await run(process.execPath, [main, '--short', '--only', 'open', 'done', '--json', json]);
 
-  const { open, done } = JSON.parse(readFileSync(json, 'utf8')) as BenchRecord;
-  assert.ok(open !== undefined);
-  if (open.skipped.length > 0) return t.skip(open.skipped.join());
-  const costs = [open, done].flatMap((part) => part?.jobs[0]?.costs ?? []);
-  assert.equal(costs.length, 21);
-  for (const { name, processorSeconds, megabytes, firstRowSeconds = 1 } of costs)
-    assert.ok(processorSeconds > 0 && megabytes > 0 && firstRowSeconds > 0, name);
-});
+    const { open, done } = JSON.parse(readFileSync(json, 'utf8')) as BenchRecord;
+    assert.ok(open !== undefined);
+    if (open.skipped.length > 0) return t.skip(open.skipped.join());
+    const costs = [open, done].flatMap((part) => part?.jobs[0]?.costs ?? []);
+    assert.equal(costs.length, 21);
+    for (const { name, processorSeconds, megabytes, firstRowSeconds = 1 } of costs)
+      assert.ok(processorSeconds > 0 && megabytes > 0 && firstRowSeconds > 0, name);
+  });
 
 test('a part that is not there is refused in one line that names those that are', async () => {
   await assert.rejects(run(process.execPath, [main, '--only', 'control']), (error: Error) => {

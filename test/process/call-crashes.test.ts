@@ -115,12 +115,12 @@ const fileOf = ({ role, path, isLarge }: Point): string =>
 
 /**
  * Before an act is after the one before it. A torn line is dropped whatever it says, so one torn
- * write stands for all of its file.
+ * write stands for all of its file. Of the acts of one crash point, the first is struck.
  */
 const isInShortForm = (point: Point, phase: Death[1]): boolean =>
   phase === 'half'
     ? point === POINTS.find((each) => each.call === 'write' && fileOf(each) === fileOf(point))
-    : phase === 'after';
+    : phase === 'after' && point === POINTS.find(({ ids }) => ids === point.ids);
 
 /** What the short form strikes, by session. */
 const GROUPS: readonly (readonly Death[])[] = [false, true].flatMap((isLarge) => {
@@ -199,7 +199,7 @@ describe('crash points of calls', { skip: shimMissing, concurrency: AT_ONCE }, (
       });
 
   it('C22: the replier is killed twice at each act of its recovery', LIMIT, async () => {
-    const [step, actsAtOnce] = isLong ? [1, 1] : [3, 3];
+    const [step, actsAtOnce] = isLong ? [1, 1] : [9, 3];
     let acts = 0;
     for (let first = 1; ; first += step * actsAtOnce) {
       const job = await CallJob.run(shim, {

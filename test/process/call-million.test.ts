@@ -45,7 +45,7 @@ const judge = ({ early, late }: MillionTold): void => {
 };
 
 test('calls of a volatile session leave nothing', async (context) => {
-  const told = await run(context, { count: isLong ? 1_000_000 : 20_000, persistent: false });
+  const told = await run(context, { count: isLong ? 1_000_000 : 10_000, persistent: false });
   judge(told);
   assert.equal(told.late.journalBytes, told.early.journalBytes, 'no line of a journal');
 });

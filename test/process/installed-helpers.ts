@@ -4,7 +4,6 @@ import { spawnSync } from 'node:child_process';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { publishedResults, repository } from './targets/support.ts';
-import { isLong } from '../support/long.ts';
 
 /** What a test runner, a git hook and `npm test` leave in the environment is for this checkout. */
 const FOREIGN =
@@ -75,9 +74,7 @@ export const gitUrlOfWorkingTree = (root: string): string => {
     '--work-tree=.',
   ];
   run(root, 'git', 'init', '--quiet', '--bare', origin);
-  // The tests are much of the build, and no part of the package.
-  const omitted = isLong ? [] : [':!test', ':!bench'];
-  run(repository, 'git', ...options, 'add', '--all', '--', '.', ...omitted);
+  run(repository, 'git', ...options, 'add', '--all');
   run(repository, 'git', ...options, 'commit', '--quiet', '--no-verify', '--message=Working tree');
   return `git+file://${origin}`;
 };

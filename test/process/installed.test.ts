@@ -1,14 +1,6 @@
 /** The package as its users have it: packed, installed outside this checkout, and put to work. */
 import assert from 'node:assert/strict';
-import {
-  cpSync,
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  readFileSync,
-  symlinkSync,
-  writeFileSync,
-} from 'node:fs';
+import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
@@ -25,7 +17,7 @@ import {
 import { missingPrograms, publishedResults, repository } from './targets/support.ts';
 import { temporaryDirectory } from '../support/fs.ts';
 import { deadLinksOfPackage } from '../support/links.ts';
-import { isLong } from '../support/long.ts';
+import { inLongForm } from '../support/long.ts';
 import { removeTree } from '../support/remove-tree.ts';
 
 const shared = mkdtempSync(join(tmpdir(), 'flockstep-tmp-'));
@@ -44,13 +36,11 @@ const tarball = join(
 const filesIn = (archive: string): string[] =>
   run(shared, 'tar', '-tzf', archive).split('\n').toSorted();
 
-/** Each of these treats git URLs and scripts in its own way. */
-const NPM_VERSIONS = isLong ? ['11', '12'] : ['11'];
-
-/** npm builds a clone when it installs its dependencies, and again when it packs it. */
-const SHELL_THAT_BUILDS_ONCE = `#!/bin/sh
-[ "$npm_lifecycle_event" = prepare ] && [ -e dist ] || exec sh "$@"
-`;
+/**
+ * Each of these treats git URLs and scripts in its own way. The short form has the two steps apart:
+ * `npm ci` has built this checkout, and `npm pack` has packed it.
+ */
+const NPM_VERSIONS = inLongForm('11', '12');
 
 for (const version of NPM_VERSIONS)
   test(
@@ -60,16 +50,9 @@ for (const version of NPM_VERSIONS)
       const root = temporaryDirectory(context);
       const use = npmOfVersion(root, version);
       const url = gitUrlOfWorkingTree(root);
-      const shell = join(root, 'shell');
-      writeFileSync(shell, SHELL_THAT_BUILDS_ONCE, { mode: 0o755 });
-      const options = [...QUIETLY, '--allow-git=all', ...(isLong ? [] : ['--script-shell', shell])];
+      const options = [...QUIETLY, '--allow-git=all'];
       const built = join(root, lastLine(use(root, 'pack', ...options, url)));
       assert.deepEqual(filesIn(built), filesIn(tarball));
-      run(root, 'tar', '-xzf', built);
-      symlinkSync(join(repository, 'node_modules'), join(root, 'package/node_modules'));
-      runsMainJob(root, join(root, 'package/dist/src/cli/main.js'));
-
-      if (!isLong) return;
       const prefix = ['--global', '--prefix', join(root, 'prefix')];
       use(root, 'install', ...QUIETLY, ...prefix, '--allow-scripts=fs-ext', built);
       runsMainJob(root, join(root, 'prefix/bin/flockstep'));

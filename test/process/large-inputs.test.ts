@@ -8,7 +8,7 @@ import { existsSync, readFileSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { bytesReadBy } from '../support/bytes-read.ts';
-import { amount, isLong } from '../support/long.ts';
+import { amount, inLongForm, isLong } from '../support/long.ts';
 import { command } from '../support/command.ts';
 import { flockstep, makeGround, reportIn, type Ground } from './cli-helpers.ts';
 import { printedIn } from './job-files.ts';
@@ -50,9 +50,12 @@ const measured = async (t: TestContext, ground: Ground, words: readonly string[]
 };
 
 const CASES = [
-  { masters: 1, input: 'in' },
-  { masters: 3, input: 'list' },
-  ...(isLong ? [{ masters: 3, input: 'in' }] : []),
+  { masters: 2, input: 'in' },
+  ...inLongForm(
+    { masters: 1, input: 'in' },
+    { masters: 3, input: 'list' },
+    { masters: 3, input: 'in' },
+  ),
 ];
 
 for (const { masters, input } of CASES)

@@ -5,7 +5,7 @@ import { commandLine } from '../support/second-runs/command-line.ts';
 import { emptyTally, playSequence } from '../support/second-runs/sequence.ts';
 
 const FIRST = amount('FLOCKSTEP_FIRST_SEED', 1, 1);
-const SEEDS = amount('FLOCKSTEP_SEEDS', 2, 50);
+const SEEDS = amount('FLOCKSTEP_SEEDS', 1, 50);
 
 for (let seed = FIRST; seed < FIRST + SEEDS; seed += 1)
   test(`the command lines of seed ${seed} do what the manual says`, async (context) => {

@@ -5,6 +5,7 @@ import { test } from 'node:test';
 import { join, type Cluster } from 'flockstep';
 import { waitUntil, type Running } from './cli-helpers.ts';
 import { COMMAND, outcomeOf, Project } from './second-run-helpers.ts';
+import { inLongForm } from '../support/long.ts';
 
 for (const isVisible of [true, false])
   test(`a joiner ${isVisible ? 'runs' : 'sets aside'} the files of a master that has left`, async (t) => {
@@ -46,7 +47,7 @@ test('a watched run selects the files and contents that it finds, not those of e
 const GROW = `text=$(cat "$1"); [ -n "$STOP" -a \${#text} = 4 ] && exit 1
 echo "$text" >>ran; [ \${#text} = 4 ] || printf %sx "$text" >"$2/next"`;
 
-for (const results of ['files', 'table'])
+for (const results of ['table', ...inLongForm('files')])
   test(`descendants are selected with their ancestor, through finished ones (${results})`, async (t) => {
     const project = new Project(t, { 'in/a': 'a', 'in/b': 'b', 'grow.sh': GROW });
     const options = `--input in --feedback --results ${results}`;

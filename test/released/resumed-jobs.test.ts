@@ -3,7 +3,7 @@
  *
  * Each job is unpacked at another path than the one at which it was stored. It runs there until it is
  * stopped, changes its place once more, and then runs to its end. The second change also covers the
- * records that the present code has added to the job.
+ * records that the present code has added to the job. The short form stops one job of each format.
  */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
@@ -174,7 +174,7 @@ const resume = async (context: TestContext, job: StoredJob, move: Relocation): P
   for (const name of ['first', 'bin']) mkdirSync(join(root, name));
   execFileSync('tar', ['xzf', join(folder, job.archive), '-C', join(root, 'first')]);
   writeFileSync(join(root, 'bin/sleep'), sleepScript(root), { mode: 0o755 });
-  for (const name of ['ran', 'held']) writeFileSync(join(root, name), '');
+  writeFileSync(join(root, 'ran'), '');
   const ran = (): string[] => readFileSync(join(root, 'ran'), 'utf8').split('\n').slice(0, -1);
 
   const first = relativeTo(join(root, 'first', job.name));
@@ -190,13 +190,16 @@ const resume = async (context: TestContext, job: StoredJob, move: Relocation): P
   const stored = await endedItems(join(first.cwd, 'out'));
   assert.equal(stored.length, job.finished);
 
-  const stopped = run(first);
-  const hasEnded = (): boolean => stopped.child.exitCode !== null;
-  await waitUntil(() => ran().length >= BEFORE_STOP || hasEnded(), 'the first executions');
-  stopped.child.kill('SIGTERM');
-  rmSync(join(root, 'held'));
-  const { status, stderr } = await stopped.ended;
-  assert.equal(status, job.name === 'finished' ? 1 : 75, stderr);
+  if (isLong || job.name === 'killed') {
+    writeFileSync(join(root, 'held'), '');
+    const stopped = run(first);
+    const hasEnded = (): boolean => stopped.child.exitCode !== null;
+    await waitUntil(() => ran().length >= BEFORE_STOP || hasEnded(), 'the first executions');
+    stopped.child.kill('SIGTERM');
+    rmSync(join(root, 'held'));
+    const { status, stderr } = await stopped.ended;
+    assert.equal(status, job.name === 'finished' ? 1 : 75, stderr);
+  }
 
   const second = move.apply(ground, job.name);
   const ended = await run(second).ended;

@@ -4,3 +4,6 @@ export const isLong = process.env['FLOCKSTEP_TEST_LONG'] === '1';
 /** How much of something a test takes: `variable` of the environment says it, or else the form. */
 export const amount = (variable: string, short: number, long: number): number =>
   Number(process.env[variable] ?? (isLong ? long : short));
+
+/** Further variants of a case that the short form has. */
+export const inLongForm = <const T>(...variants: T[]): T[] => (isLong ? variants : []);

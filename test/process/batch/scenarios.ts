@@ -147,7 +147,8 @@ const SCENARIOS: Readonly<Record<string, (user: User) => Promise<void>>> = {
   'a pipeline whose first step is steered': steeredPipeline,
   'a pipeline with a node killed in its first step': (user) =>
     pipelineWithKilledNode(user, NODES, loseNode),
-  'a killed node': killedNode,
+  // The scenario above contains this one, which helps to locate a fault.
+  ...(isLong && { 'a killed node': killedNode }),
   'a plain job': plainJob,
   'add after the end': addAfterEnd,
   'a removed output directory': removedOutput,
