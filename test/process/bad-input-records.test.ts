@@ -292,11 +292,8 @@ const checkKind = async (t: TestContext, kind: Kind, template: Ground): Promise<
     const good = spoil(path, mutation);
     const words = jobWords(ground);
     const isStored = kind.name === 'a stored input';
-    // In the long form, one of them meets two masters. A single master reads no copy of an input.
-    const ends = await mastersHere(t, ground, {
-      ...words,
-      size: (index === 0 && isLong) || isStored ? 2 : 1,
-    });
+    // One of them meets two masters; the code is the same on both. A single master reads no copy of an input.
+    const ends = await mastersHere(t, ground, { ...words, size: index === 0 || isStored ? 2 : 1 });
     assertNamed(ends, path, name);
     if (index > 1) return;
     if (index === 0 || kind.away === null) putBack(path, good);
