@@ -11,7 +11,7 @@ import unittest
 from unittest import mock
 
 import flockstep
-from support import held, lines, note, python, run, until, write
+from support import held, lines, note, python, releasing_held, run, until, write
 
 MAIN = """
     import dataclasses, enum, functools, linecache, multiprocessing, os, flockstep, support
@@ -155,8 +155,9 @@ class Calls(unittest.TestCase):
         self.assertEqual(results()[-1], "newer")
 
     def a_cancelled_call_does_not_begin_while_its_master_is_unaware(self, pool):
-        first, victim = pool.submit(held, "first"), pool.submit(note, "ran")
-        until(first.running)
+        first = pool.submit(held, "first")
+        until(lambda: "first" in lines("begun"))
+        victim = pool.submit(note, "ran")
         with mock.patch.object(pool._connection, "send") as late:
             self.assertTrue(victim.cancel())
         note("first")
@@ -170,7 +171,7 @@ class Calls(unittest.TestCase):
         sys.path.append(os.getcwd())
         import edited
 
-        with flockstep.Executor(workers=1) as pool:
+        with flockstep.Executor(workers=1) as pool, releasing_held():
             pool.submit(held, "a")
             until(lambda: lines("begun"))
             with self.assertWarnsRegex(flockstep.ResumeWarning, "another version"):
