@@ -5,6 +5,7 @@ import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import type { FaultPoint } from '../../src/records/fault-points.ts';
 import { injecting } from '../support/fault-points.ts';
+import { inLongForm } from '../support/long.ts';
 
 interface Case {
   readonly faults: readonly FaultPoint[];
@@ -36,12 +37,12 @@ const CASES: readonly Case[] = [
     seed: 1,
     noticed: /began under token 1 after token 1/,
   },
-  {
+  ...inLongForm({
     faults: ['no-replay'],
     command: ['storm-main.js', '--small', '--weather', 'honest'],
     seed: 1,
     noticed: /have ended/,
-  },
+  }),
   {
     faults: ['create-once-replaces'],
     command: ['storm-main.js', '--small', '--weather', 'shards'],

@@ -41,18 +41,20 @@ test('the shortest benchmark of items has a figure in every cell, or names what 
   assert.equal(stdout.split('\n').filter((line) => /^\| .* \d/.test(line)).length, rows.length + 1);
 });
 
-test('the shortest benchmark of busy workers has both figures, or names what is skipped', async (t) => {
-  const scratch = temporaryDirectory(t);
-  const json = join(scratch, 'result.json');
-  await run(process.execPath, [main, '--short', '--only', 'busy', '--json', json]);
+// This one needs four masters, each on a mount of its own.
+if (isLong)
+  test('the shortest benchmark of busy workers has both figures, or names what is skipped', async (t) => {
+    const scratch = temporaryDirectory(t);
+    const json = join(scratch, 'result.json');
+    await run(process.execPath, [main, '--short', '--only', 'busy', '--json', json]);
 
-  const { busy } = JSON.parse(readFileSync(json, 'utf8')) as BenchRecord;
-  const { rows = [], skipped = [] } = busy ?? {};
-  if (skipped.length > 0) return t.skip(skipped.join());
-  assert.equal(rows.length, 1);
-  for (const { name, busyPercent, pauseSeconds } of rows)
-    assert.ok(busyPercent > 0 && busyPercent <= 100 && pauseSeconds > 0, name);
-});
+    const { busy } = JSON.parse(readFileSync(json, 'utf8')) as BenchRecord;
+    const { rows = [], skipped = [] } = busy ?? {};
+    if (skipped.length > 0) return t.skip(skipped.join());
+    assert.equal(rows.length, 1);
+    for (const { name, busyPercent, pauseSeconds } of rows)
+      assert.ok(busyPercent > 0 && busyPercent <= 100 && pauseSeconds > 0, name);
+  });
 
 // These measure 21 commands, each in a process of its own.
 if (isLong)

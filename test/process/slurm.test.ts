@@ -12,6 +12,7 @@ import { until } from './slurm-site.ts';
 import { publishedResults, repository } from './targets/support.ts';
 import { untilListed } from '../support/listed.ts';
 import { waitUntil } from '../support/wait.ts';
+import { isLong } from '../support/long.ts';
 
 const NODES = 2;
 /** Positions of the puzzle of docs/demo that can be reached. */
@@ -158,29 +159,31 @@ describe('the example scripts', { skip: missingSlurm(), concurrency: 4 }, () => 
     assert.deepEqual((JSON.parse(held.stdout) as { leases: unknown[] }).leases, [], held.stderr);
   });
 
-  test('before its time limit the job puts itself back and goes on', async (context) => {
-    const site = await setUp(context);
-    const { cluster } = site;
-    writeFileSync(site.hold, '');
-    // Slurm's own limit counts in minutes.
-    const job = await cluster.submit(
-      oneJob(site.plain).with(0, '--export=ALL,FLOCKSTEP_MAX_TIME=40,FLOCKSTEP_WORKERS=1'),
-    );
-    await until('the requeue', async () => (await cluster.restarts(job)) > 0);
-    const stopped = site.report(`report-${job}.json`);
-    assert.equal(stopped.exitCode, 75);
-    assert.ok(publishedResults(site.output).length < ITEMS, 'it came in the middle');
-    rmSync(site.hold);
-    await cluster.untilEmpty();
-    assert.deepEqual(await cluster.verdict(job), { state: 'COMPLETED', status: '0:0' });
-    const report = site.report(`report-${job}.json`);
-    assert.deepEqual(
-      [report.exitCode, report.resumed, report.epoch, report.run],
-      [0, true, stopped.epoch, stopped.run],
-      'the same run id, twice',
-    );
-    assert.equal(publishedResults(site.output).length, ITEMS);
-  });
+  // slurm-events.test.ts also lets this script requeue itself.
+  if (isLong)
+    test('before its time limit the job puts itself back and goes on', async (context) => {
+      const site = await setUp(context);
+      const { cluster } = site;
+      writeFileSync(site.hold, '');
+      // Slurm's own limit counts in minutes.
+      const job = await cluster.submit(
+        oneJob(site.plain).with(0, '--export=ALL,FLOCKSTEP_MAX_TIME=40,FLOCKSTEP_WORKERS=1'),
+      );
+      await until('the requeue', async () => (await cluster.restarts(job)) > 0);
+      const stopped = site.report(`report-${job}.json`);
+      assert.equal(stopped.exitCode, 75);
+      assert.ok(publishedResults(site.output).length < ITEMS, 'it came in the middle');
+      rmSync(site.hold);
+      await cluster.untilEmpty();
+      assert.deepEqual(await cluster.verdict(job), { state: 'COMPLETED', status: '0:0' });
+      const report = site.report(`report-${job}.json`);
+      assert.deepEqual(
+        [report.exitCode, report.resumed, report.epoch, report.run],
+        [0, true, stopped.epoch, stopped.run],
+        'the same run id, twice',
+      );
+      assert.equal(publishedResults(site.output).length, ITEMS);
+    });
 
   test('an array of three on one directory: elements join as they come', async (context) => {
     const site = await setUp(context);

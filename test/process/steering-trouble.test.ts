@@ -9,6 +9,7 @@ import { askUntil, waitUntil } from './cli-helpers.ts';
 import { steeredJob } from './steering-helpers.ts';
 import { temporaryDirectory } from '../support/fs.ts';
 import { isRunning, CLI } from '../support/processes.ts';
+import { inLongForm } from '../support/long.ts';
 
 const DYING = {
   environment: {
@@ -17,7 +18,7 @@ const DYING = {
 };
 
 for (const [request, effect] of [
-  ['cancel 2.txt', /1 failed, 2 left of 3/],
+  ...inLongForm(['cancel 2.txt', /1 failed, 2 left of 3/]),
   ['add --input more', /0 failed, 4 left of 4/],
 ] as const) {
   test(`${request}: the next root gives the reply that a killed root had committed`, async (t) => {

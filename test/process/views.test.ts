@@ -65,46 +65,49 @@ describe('views', { concurrency: 2 }, () => {
       );
     });
 
-  test('a root that sleeps for longer than the TTL joins again; the new root reports', async (context) => {
-    const job = new WitnessedJob(context, ITEMS);
-    const [sleeper, peer] = job.startRun(2) as [Started, Started];
-    await Promise.all([job.untilBusy('first/0'), job.untilBusy('first/1')]);
-    process.kill(sleeper.pid, 'SIGSTOP');
-    await job.untilProved(2);
-    process.kill(sleeper.pid, 'SIGCONT');
-    await job.untilProved(3);
-    job.releaseAll();
-    const [dropped, root] = await allExitWith(0, [sleeper, peer]);
-    assert.equal(dropped?.stdout, '', 'only root prints the report');
-    const { view, items, published, failed } = reportIn(root!);
-    assert.deepEqual([view, items, published, failed], [3, ITEMS, ITEMS, 0]);
-    job.assertComplete();
-  });
+  // model/views simulates the next two, and the storm has them with real processes.
+  if (isLong)
+    test('a root that sleeps for longer than the TTL joins again; the new root reports', async (context) => {
+      const job = new WitnessedJob(context, ITEMS);
+      const [sleeper, peer] = job.startRun(2) as [Started, Started];
+      await Promise.all([job.untilBusy('first/0'), job.untilBusy('first/1')]);
+      process.kill(sleeper.pid, 'SIGSTOP');
+      await job.untilProved(2);
+      process.kill(sleeper.pid, 'SIGCONT');
+      await job.untilProved(3);
+      job.releaseAll();
+      const [dropped, root] = await allExitWith(0, [sleeper, peer]);
+      assert.equal(dropped?.stdout, '', 'only root prints the report');
+      const { view, items, published, failed } = reportIn(root!);
+      assert.deepEqual([view, items, published, failed], [3, ITEMS, ITEMS, 0]);
+      job.assertComplete();
+    });
 
-  test('masters join, sleep for less than the TTL, and leave in the middle, root too', async (context) => {
-    const job = new WitnessedJob(context, ITEMS);
-    const flags = ['--join', '--member-ttl', '60'];
-    const first = job.startMaster('a', flags);
-    await job.untilBusy('a');
-    const second = job.startMaster('b', flags);
-    const third = job.startMaster('c', [...flags, '--run-id', 'default']);
-    await Promise.all([job.untilBusy('b'), job.untilBusy('c')]);
-    const views = viewsOf(job);
-    process.kill(second.pid, 'SIGSTOP');
-    await sleep(2_000);
-    process.kill(second.pid, 'SIGCONT');
-    assert.deepEqual(viewsOf(job), views, 'the view did not change');
-    process.kill(first.pid, 'SIGTERM');
-    job.release('a');
-    const [left] = await allExitWith(75, [first]);
-    assert.equal(reportIn(left!).error?.code, 'E_INTERRUPTED');
-    job.releaseAll();
-    const ends = await allExitWith(0, [second, third]);
-    assert.equal(job.starts('a').length, 2, 'it started nothing more');
-    assert.ok(ends.some((end) => reportIn(end).masters === 2));
-    assert.equal(job.starts().length, ITEMS, 'nothing ran twice');
-    job.assertComplete();
-  });
+  if (isLong)
+    test('masters join, sleep for less than the TTL, and leave in the middle, root too', async (context) => {
+      const job = new WitnessedJob(context, ITEMS);
+      const flags = ['--join', '--member-ttl', '60'];
+      const first = job.startMaster('a', flags);
+      await job.untilBusy('a');
+      const second = job.startMaster('b', flags);
+      const third = job.startMaster('c', [...flags, '--run-id', 'default']);
+      await Promise.all([job.untilBusy('b'), job.untilBusy('c')]);
+      const views = viewsOf(job);
+      process.kill(second.pid, 'SIGSTOP');
+      await sleep(2_000);
+      process.kill(second.pid, 'SIGCONT');
+      assert.deepEqual(viewsOf(job), views, 'the view did not change');
+      process.kill(first.pid, 'SIGTERM');
+      job.release('a');
+      const [left] = await allExitWith(75, [first]);
+      assert.equal(reportIn(left!).error?.code, 'E_INTERRUPTED');
+      job.releaseAll();
+      const ends = await allExitWith(0, [second, third]);
+      assert.equal(job.starts('a').length, 2, 'it started nothing more');
+      assert.ok(ends.some((end) => reportIn(end).masters === 2));
+      assert.equal(job.starts().length, ITEMS, 'nothing ran twice');
+      job.assertComplete();
+    });
 
   test('four masters join an empty directory at once', async (context) => {
     const job = new WitnessedJob(context, ITEMS);

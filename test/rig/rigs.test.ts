@@ -9,7 +9,7 @@ import { spawn } from 'node:child_process';
 import { mkdtempSync, readdirSync, readFileSync, readlinkSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { test } from 'node:test';
+import { describe, test } from 'node:test';
 import { reasonToSkip, RIGS } from './catalogue.ts';
 import { repository } from './jobs.ts';
 import { launchRig } from './launch.ts';
@@ -28,15 +28,18 @@ const IN_TESTS = [
   ...(isLong ? ['bindfs', 'lying-fuse'] : []),
 ];
 
-for (const spec of RIGS.filter(({ name }) => IN_TESTS.includes(name))) {
-  test(`${spec.name}: ${spec.title}`, { skip: reasonToSkip(spec) }, async () => {
-    const { status, record } = await launchRig(spec.name, 'short');
-    assert.equal(status, 0, record?.failed);
-    if (spec.expected.kind === 'refused')
-      assert.equal(record?.refusal?.status, spec.expected.status);
-    else assert.equal(record?.qualification?.verified, true);
-  });
-}
+// Each rig has namespaces of its own, and often waits for its server.
+describe('rigs', { concurrency: 2 }, () => {
+  for (const spec of RIGS.filter(({ name }) => IN_TESTS.includes(name))) {
+    test(`${spec.name}: ${spec.title}`, { skip: reasonToSkip(spec) }, async () => {
+      const { status, record } = await launchRig(spec.name, 'short');
+      assert.equal(status, 0, record?.failed);
+      if (spec.expected.kind === 'refused')
+        assert.equal(record?.refusal?.status, spec.expected.status);
+      else assert.equal(record?.qualification?.verified, true);
+    });
+  }
+});
 
 test('the evidence that is kept in docs/evidence holds', async () => {
   const place = join(repository, 'docs', 'evidence');
