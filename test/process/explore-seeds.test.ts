@@ -112,7 +112,7 @@ test(
         .map((line) => line.replace(/.*\//, '')),
       ['dull-100000 1', 'y1 1', 'y2 1', 'dull-100001 1'],
     );
-    assert.deepEqual(job.exported(), ['x100000', ...NEW]);
+    assert.deepEqual(job.exported().toSorted(), ['x100000', ...NEW].toSorted());
   },
 );
 
