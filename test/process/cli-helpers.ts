@@ -142,3 +142,7 @@ export const masterOf = (run: ChildProcess, rank: number): number | undefined =>
     const words = procFile(pid, 'cmdline').split('\0');
     return words[words.indexOf('--rank') + 1] === String(rank);
   });
+
+/** A failing master gives each step of its shutdown 0.8 s, and says so if a busy machine takes longer. */
+export const withoutLateShutdown = (stderr: string): string =>
+  stderr.replaceAll(/^flockstep: while stopping: .* did not return before the deadline\n/gm, '');
