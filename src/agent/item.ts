@@ -11,6 +11,7 @@ import type { AgentRequest } from './messages.ts';
 import { deferred, type Deferred } from '../ports/queues.ts';
 import { DETAILS_CHARACTERS_MAX, withoutMiddle } from './reasons.ts';
 
+/** What `Item.complete` stores beside the files in `out`. */
 export interface CompletionOptions {
   /** Stored with the result. */
   readonly stdout?: string | Uint8Array;
@@ -24,11 +25,21 @@ const stacksOf = (error: Error): string => {
   return [...chain].map((each) => `${each.stack ?? String(each)}\n`).join('caused by ');
 };
 
+/**
+ * One attempt at an item of the job. End it with `complete`, `fail` or `release`.
+ *
+ * @example
+ * for await (const item of cluster) {
+ *   const content = await item.read();
+ *   await item.complete({ stdout: `${content.length}\n` });
+ * }
+ */
 export class Item {
   /** SHA-256 of the content. */
   readonly id: string;
   /** The fencing token: how many times the item has been leased. */
   readonly token: number;
+  /** The input's file name, or the name under which it was published. */
   readonly name: string | null;
   /** Path of the content on this host. */
   readonly path: string;
@@ -39,6 +50,7 @@ export class Item {
   private readonly revoked = new AbortController();
   private outcome: Deferred<Settlement> | null = null;
 
+  /** @internal Items come from `Cluster.claim`. */
   constructor(given: AgentMessageOf<'item'>, parts: { lines: Lines; files: ItemFiles }) {
     this.id = given.item;
     this.token = given.token;
@@ -54,6 +66,7 @@ export class Item {
     return this.revoked.signal;
   }
 
+  /** Reads the item's whole content. */
   read(): Promise<Uint8Array> {
     return this.files.read(this.path);
   }
@@ -64,6 +77,10 @@ export class Item {
     return this.files.write(`${this.out}/${name}`, bytes);
   }
 
+  /**
+   * Publishes the result: `stdout` and the files in `out`. Resolves once the outcome is durable, and
+   * rejects with E_LEASE if this member no longer holds the item.
+   */
   complete({ stdout = '', exitStatus = 0 }: CompletionOptions = {}): Promise<Settlement> {
     const output =
       typeof stdout === 'string'
@@ -90,12 +107,18 @@ export class Item {
     return this.finish({ type: 'release', ...this.lease });
   }
 
-  /** Called by `Cluster` when the agent reports the durable outcome. */
+  /** @internal Called by `Cluster` when the loop that got this item is left early. */
+  abandon(): void {
+    if (this.outcome !== null || this.revoked.signal.aborted) return;
+    this.lines.send({ type: 'abandon', ...this.lease } as unknown as AgentRequest);
+  }
+
+  /** @internal Called by `Cluster` when the agent reports the durable outcome. */
   settle(outcome: Settlement): void {
     this.outcome?.resolve(outcome);
   }
 
-  /** Called by `Cluster` when the item is revoked or the member ends. */
+  /** @internal Called by `Cluster` when the item is revoked or the member ends. */
   revoke(reason: string): void {
     const error = new FlockstepError('E_LEASE', `item ${this.name ?? this.id}: ${reason}`);
     this.revoked.abort(error);

@@ -37,6 +37,9 @@ export interface ClientPoolOptions {
 }
 
 const EMPTY = new Uint8Array(0);
+/** A program that has left its loop with `break` may still be about to end the item. */
+const ABANDONED_MS = 5_000;
+const ABANDONED = 'its loop was left before the item was ended; claim() keeps an item';
 
 export class ClientPool implements WorkerPool {
   readonly size: number;
@@ -84,6 +87,13 @@ export class ClientPool implements WorkerPool {
     this.end(this.workerOf(item, token), { exitStatus: null, released: true });
   }
 
+  /** Fails the attempt unless the client ends it soon. Ignores an item that is not held. */
+  abandon(item: string, token: number): void {
+    const worker = this.findWorker(item, token);
+    if (worker === undefined) return;
+    void this.revokeAfter(worker, ABANDONED_MS, ABANDONED, { failed: ABANDONED });
+  }
+
   /** Releases every item that is assigned from now on. Returns whether the client holds items. */
   disconnect(): boolean {
     this.gone = true;
@@ -120,7 +130,8 @@ export class ClientPool implements WorkerPool {
     const held = { assignment, sinceMs: clock.now(), timer: new AbortController() };
     this.held.set(worker, held);
     if (this.gone) return this.end(worker, { exitStatus: null, released: true });
-    if (assignment.timeoutMs > 0) void this.expire(worker, held);
+    if (assignment.timeoutMs > 0)
+      void this.revokeAfter(worker, assignment.timeoutMs, 'its time is over', { timedOut: true });
     send({
       type: 'item',
       item: assignment.item,
@@ -170,9 +181,15 @@ export class ClientPool implements WorkerPool {
     };
   }
 
-  private workerOf(item: string, token: number): number {
+  private findWorker(item: string, token: number): number | undefined {
     for (const [worker, { assignment }] of this.held)
       if (assignment.item === item && assignment.token === token) return worker;
+    return undefined;
+  }
+
+  private workerOf(item: string, token: number): number {
+    const worker = this.findWorker(item, token);
+    if (worker !== undefined) return worker;
     throw new FlockstepError('E_LEASE', `item ${item} is not held under token ${token}`);
   }
 
@@ -199,11 +216,18 @@ export class ClientPool implements WorkerPool {
     });
   }
 
-  private async expire(worker: number, held: Held): Promise<void> {
-    await this.options.clock.sleep(held.assignment.timeoutMs, held.timer.signal);
+  private async revokeAfter(
+    worker: number,
+    delayMs: number,
+    reason: string,
+    how: Partial<CommandResult>,
+  ): Promise<void> {
+    const held = this.held.get(worker);
+    invariant(held !== undefined, `worker ${worker} holds an item`);
+    await this.options.clock.sleep(delayMs, held.timer.signal);
     if (this.held.get(worker) !== held) return;
-    this.revoke(held.assignment, 'its time is over');
-    this.end(worker, { exitStatus: null, timedOut: true });
+    this.revoke(held.assignment, reason);
+    this.end(worker, { exitStatus: null, ...how });
   }
 
   private revoke({ item, token }: Assignment, reason: string): void {
