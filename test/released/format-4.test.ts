@@ -13,8 +13,27 @@ import { filesBelow, folder } from './support.ts';
 
 /** `steered` has the cancelled item and the two added ones. */
 const RELEASES = [
-  { archive: 'state-7f1ba5e.tgz', steeredDone: 25, edges: 16, steered: ['59', 'x', 'y'] },
-  { archive: 'state-f8b0a56.tgz', steeredDone: 12, edges: 14, steered: ['55', '61', '62'] },
+  {
+    archive: 'state-7f1ba5e.tgz',
+    steeredDone: 25,
+    explored: 10,
+    edges: 16,
+    steered: ['59', 'x', 'y'],
+  },
+  {
+    archive: 'state-f8b0a56.tgz',
+    steeredDone: 12,
+    explored: 10,
+    edges: 14,
+    steered: ['55', '61', '62'],
+  },
+  {
+    archive: 'state-eefef21.tgz',
+    steeredDone: 12,
+    explored: 9,
+    edges: 14,
+    steered: ['55', '61', '62'],
+  },
 ] as const;
 const REQUESTS = 'state-7f1ba5e-requests.tgz';
 
@@ -145,8 +164,8 @@ const checkSteered = async (
   await job.print('verify out/.flockstep --output out');
 };
 
-describe('jobs that the releases 7f1ba5e and f8b0a56 stored', { concurrency: 3 }, () => {
-  for (const { archive, steeredDone, edges, steered } of RELEASES) {
+describe('jobs that the releases since 7f1ba5e stored', { concurrency: 3 }, () => {
+  for (const { archive, steeredDone, explored, edges, steered } of RELEASES) {
     it(`steered of ${archive}: a new run stays paused until resume, and keeps what was cancelled and added`, async (context) => {
       const job = new Job(context, archive, 'steered');
       const { paused, items } = await job.status();
@@ -172,7 +191,7 @@ describe('jobs that the releases 7f1ba5e and f8b0a56 stored', { concurrency: 3 }
       const [, id] = /^(\w{8}) +open +1 .* 4 bytes /m.exec(await job.print('findings out')) ?? [];
       assert.match(await job.print(`findings out ${id}`), /^report: +none\ninput: .*\/crashes\//m);
       const done = itemsIn(await job.rows(), 'done');
-      assert.equal(done.length, 10);
+      assert.equal(done.length, explored);
       const line = 'explore --input in --output out --member-ttl 10 --json -- ../steps.sh {} {out}';
       assert.deepEqual((await countsOf(job.start(line))).slice(1), [28, 28, 0, 0]);
       assert.deepEqual(
@@ -221,6 +240,11 @@ describe('jobs that the releases 7f1ba5e and f8b0a56 stored', { concurrency: 3 }
       [RELEASES[1].archive, 'campaign'],
       [RELEASES[1].archive, 'pipeline'],
       [RELEASES[1].archive, 'python'],
+      [RELEASES[2].archive, 'steered'],
+      [RELEASES[2].archive, 'campaign'],
+      [RELEASES[2].archive, 'pipeline'],
+      [RELEASES[2].archive, 'python'],
+      [RELEASES[2].archive, 'shared'],
       [REQUESTS, 'added'],
       [REQUESTS, 'queued'],
     ] as const) {

@@ -1,7 +1,7 @@
-/** The kinds of job that release f8b0a56 added: a step of a pipeline, and the calls of a Python script. */
+/** The kinds of job that format 5 added: steps of a pipeline, and the calls of a Python script. */
 import assert from 'node:assert/strict';
 import { execFileSync, spawnSync } from 'node:child_process';
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { readResults } from 'flockstep';
@@ -11,9 +11,14 @@ import { cleanEnvironment, CLI } from '../support/processes.ts';
 import { missingCloudpickle, PACKAGE_PATH, PYTHON } from '../support/python.ts';
 import { contentIn, folder, resultsIn } from './support.ts';
 
-const unpack = (context: TestContext, name: string): string => {
+const RELEASES = [
+  { archive: 'state-f8b0a56.tgz', unfinished: 19 },
+  { archive: 'state-eefef21.tgz', unfinished: 18 },
+] as const;
+
+const unpack = (context: TestContext, archive: string, name: string): string => {
   const root = temporaryDirectory(context);
-  execFileSync('tar', ['xzf', join(folder, 'state-f8b0a56.tgz'), '-C', root, name]);
+  execFileSync('tar', ['xzf', join(folder, archive), '-C', root, name]);
   return join(root, name);
 };
 
@@ -23,31 +28,78 @@ const contentsIn = (output: string): Map<string, string> =>
     resultsIn(output).map(({ name, files }) => [name, contentIn(output, files[0]?.sha256 ?? '')]),
   );
 
-test('a killed second step runs only the items that had not ended', async (context) => {
-  const cwd = unpack(context, 'pipeline');
-  const earlier = contentsIn(join(cwd, 'first'));
-  const open = new Map(earlier);
-  for await (const { name } of readResults({ output: join(cwd, 'out') })) open.delete(name ?? '');
-  assert.deepEqual([earlier.size, open.size], [30, 19]);
-  const line = 'run --from first --output out --workers 4 --member-ttl 10 -- sh -c';
-  const script = 'sleep 0.3; cat "$1/n" >>ran; cp "$1/n" "$2/m"';
-  const ended = await command([...line.split(' '), script, 'sh', '{}', '{out}'], { cwd });
-  assert.equal(ended.status, 0, ended.stderr);
-  const ran = readFileSync(join(cwd, 'ran'), 'utf8').split(/(?<=\n)/);
-  assert.deepEqual(ran.toSorted(), [...open.values()].toSorted());
-  assert.deepEqual(contentsIn(join(cwd, 'out')), earlier);
-});
-
-test('a Python script runs only its new calls', { skip: missingCloudpickle }, (context) => {
-  const cwd = unpack(context, 'python');
-  const { stdout, stderr } = spawnSync(PYTHON, ['-B', 'sweep.py', '20'], {
-    cwd,
-    env: { ...cleanEnvironment, FLOCKSTEP: CLI, PYTHONPATH: PACKAGE_PATH },
-    encoding: 'utf8',
+for (const { archive, unfinished } of RELEASES) {
+  test(`a killed second step of ${archive} runs only the items that had not ended`, async (context) => {
+    const cwd = unpack(context, archive, 'pipeline');
+    const earlier = contentsIn(join(cwd, 'first'));
+    const open = new Map(earlier);
+    for await (const { name } of readResults({ output: join(cwd, 'out') })) open.delete(name ?? '');
+    assert.deepEqual([earlier.size, open.size], [30, unfinished]);
+    const line = 'run --from first --output out --workers 4 --member-ttl 10 -- sh -c';
+    const script = 'sleep 0.3; cat "$1/n" >>ran; cp "$1/n" "$2/m"';
+    const ended = await command([...line.split(' '), script, 'sh', '{}', '{out}'], { cwd });
+    assert.equal(ended.status, 0, ended.stderr);
+    const ran = readFileSync(join(cwd, 'ran'), 'utf8').split(/(?<=\n)/);
+    assert.deepEqual(ran.toSorted(), [...open.values()].toSorted());
+    assert.deepEqual(contentsIn(join(cwd, 'out')), earlier);
   });
-  assert.equal(stdout, '2470 95000\n', stderr);
-  assert.equal(linesIn(join(cwd, 'ran')).toSorted().join(' '), '12 13 14 15 16 17 18 19');
-  // Another version of Python counts as changed code.
-  if (execFileSync(PYTHON, ['--version']).includes(' 3.11.'))
-    assert.doesNotMatch(stderr, /ResumeWarning/);
+
+  test(
+    `a Python script of ${archive} runs only its new calls`,
+    { skip: missingCloudpickle },
+    (context) => {
+      const cwd = unpack(context, archive, 'python');
+      const { stdout, stderr } = spawnSync(PYTHON, ['-B', 'sweep.py', '20'], {
+        cwd,
+        env: { ...cleanEnvironment, FLOCKSTEP: CLI, PYTHONPATH: PACKAGE_PATH },
+        encoding: 'utf8',
+      });
+      assert.equal(stdout, '2470 95000\n', stderr);
+      assert.equal(linesIn(join(cwd, 'ran')).toSorted().join(' '), '12 13 14 15 16 17 18 19');
+      // Another version of Python counts as changed code.
+      if (execFileSync(PYTHON, ['--version']).includes(' 3.11.'))
+        assert.doesNotMatch(stderr, /ResumeWarning/);
+    },
+  );
+}
+
+const SHARED_STEPS = [
+  {
+    output: 'first',
+    options: '--table samples.csv --output first --with ref=ref --name {sample}',
+    script: 'echo "$FLOCKSTEP_NAME" >>ran; cat "$1" "$2" >"$3/bam"; seq 20000',
+    values: ['{reads}', '{ref}', '{out}'],
+  },
+  {
+    output: 'out',
+    options: '--output out --export final --from first --gather',
+    script: 'echo all >>ran; cat "$1"/*/bam >"$2/vcf"',
+    values: ['{}', '{out}'],
+  },
+] as const;
+
+test('a finished pipeline with a freed step shows its lines, runs nothing and exports', async (context) => {
+  const cwd = unpack(context, 'state-eefef21.tgz', 'shared');
+  const print = async (line: string, ...more: string[]): Promise<string> => {
+    const { status, stdout, stderr } = await command([...line.split(' '), ...more], { cwd });
+    assert.equal(status, 0, stderr);
+    return stdout;
+  };
+  for (const { output, options, script, values } of SHARED_STEPS) {
+    const shown = (await print(`status ${output}`)).replaceAll("'", '');
+    assert.ok(shown.includes(`run ${options} --quiet -- sh -c ${script}`), shown);
+    await print(`run ${options} -- sh -c`, script, 'sh', ...values);
+    await print(`verify --output ${output} --contents`);
+  }
+  assert.equal(existsSync(join(cwd, 'ran')), false);
+  assert.equal(
+    await print('results first --jsonl --columns input,state'),
+    ['ann', 'bob', 'cat'].map((input) => `${JSON.stringify({ input, state: 'freed' })}\n`).join(''),
+  );
+  await print('results out --export again');
+  for (const exported of ['final', 'again'])
+    assert.equal(
+      linesIn(join(cwd, exported, 'all/vcf')).join(' '),
+      'ann genome bob genome cat genome',
+    );
 });

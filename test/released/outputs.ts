@@ -128,6 +128,18 @@ const addFormat5Jobs = async (context: TestContext, fields: Fields): Promise<voi
   for await (const result of job.follow({ wait: false })) addValue(fields, 'follow', result);
 };
 
+/** A pipeline with stored lines, named items and a freed step. */
+const addSharedJob = async (context: TestContext, fields: Fields): Promise<void> => {
+  const { path } = makeGround(context, 0);
+  execFileSync('tar', ['xzf', join(folder, 'state-eefef21.tgz'), '-C', path, 'shared']);
+  const print = printerIn(join(path, 'shared'));
+  addLines(fields, 'freed-jsonl', await print('results first --jsonl'));
+  await addReports(fields, print, 'shared', [
+    ...['status out', 'verify --output out --contents'],
+    ...['gc --output out --files', 'gc --output first --replaced'],
+  ]);
+};
+
 /** A job with a master that answers. */
 const addLiveJob = async (context: TestContext, fields: Fields): Promise<void> => {
   const ground = makeGround(context, 3);
@@ -185,6 +197,7 @@ export const OUTPUTS = [
   addAgent,
   addFormat4Jobs,
   addFormat5Jobs,
+  addSharedJob,
   addLiveJob,
   addSubmittedJob,
 ];

@@ -1,9 +1,9 @@
-/** The Python client of release 818a2a4, copied beside this file, with today's agent, and the keys of calls. */
+/** The released Python clients, copied beside this file, with today's agent, and the keys of calls. */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { readFileSync } from 'node:fs';
+import { copyFileSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { test } from 'node:test';
+import { test, type TestContext } from 'node:test';
 import { main } from '../process/agent-helpers.ts';
 import { makeGround } from '../process/cli-helpers.ts';
 import { missingPrograms, start } from '../process/targets/support.ts';
@@ -20,15 +20,17 @@ interface Said {
 
 const skip = missingPrograms({ python3: 'python3' });
 
-test('two members in Python', { skip }, async (context) => {
+const runTwoMembers = async (context: TestContext, client: string): Promise<void> => {
   const ground = makeGround(context, 3);
   const { path, input, output } = ground;
+  copyFileSync(join(folder, client), join(path, 'flockstep.py'));
+  copyFileSync(join(folder, 'agent.py'), join(path, 'agent.py'));
   const said = await Promise.all(
     [0, 1].map(async (rank) => {
       const options = { dir: join(path, 'coordination'), input, output, create: true };
       const more = { size: 2, rank, renew_interval: 0, max_attempts: 2 };
       const plan = [[process.execPath, main], { ...options, ...more }];
-      const words = ['python3', join(folder, 'agent.py'), JSON.stringify(plan)];
+      const words = ['python3', join(path, 'agent.py'), JSON.stringify(plan)];
       const { status, stdout, stderr } = await start(context, words).ended;
       assert.equal(status, 0, stderr);
       return JSON.parse(stdout) as Said;
@@ -62,7 +64,12 @@ test('two members in Python', { skip }, async (context) => {
     resultsIn(output).map(({ name, files }) => [name, files[0]?.name]),
     names.map((name) => [name, 'copy']),
   );
-});
+};
+
+for (const client of ['flockstep.py', 'flockstep-eefef21.py'])
+  test(`two members in Python, with ${client}`, { skip }, (context) =>
+    runTwoMembers(context, client),
+  );
 
 test(
   'the calls of an executor keep their keys and names',

@@ -52,6 +52,7 @@ const FORMAT_2 = { archive: 'state-e16a3be.tgz', words: ofDirectory };
 const FORMAT_3 = { archive: 'state-e09b61c.tgz', words: ofDirectory };
 const FORMAT_4 = { archive: 'state-7f1ba5e.tgz', words: ofDirectory };
 const FORMAT_5 = { archive: 'state-f8b0a56.tgz', words: ofDirectory };
+const WITH_SOURCES = { archive: 'state-eefef21.tgz', words: ofDirectory };
 
 const ofTable = ({ inputs }: Place): string[] => [
   ...['--table', `${inputs}runs.csv`, '--results', 'table'],
@@ -93,6 +94,11 @@ const JOBS: readonly StoredJob[] = [
   { ...FORMAT_5, name: 'killed', finished: 15, done: 54, failed: 6 },
   { ...FORMAT_5, name: 'table', words: ofTable, finished: 14, done: 60, failed: 0 },
   { ...FORMAT_5, name: 'tree', words: ofTree, finished: 14, done: 63, failed: 0 },
+  { ...WITH_SOURCES, name: 'finished', finished: 40, done: 36, failed: 4 },
+  { ...WITH_SOURCES, name: 'interrupted', finished: 21, done: 54, failed: 6 },
+  { ...WITH_SOURCES, name: 'killed', finished: 13, done: 54, failed: 6 },
+  { ...WITH_SOURCES, name: 'table', words: ofTable, finished: 10, done: 60, failed: 0 },
+  { ...WITH_SOURCES, name: 'tree', words: ofTree, finished: 14, done: 63, failed: 0 },
 ];
 
 interface Relocation {
