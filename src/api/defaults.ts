@@ -15,9 +15,17 @@ export type AcceptedMasterOptions = MasterOptions & {
   readonly steal?: boolean;
 };
 
-/** Only `command` is required. The defaults are those of the command line, and `size` is 1. */
+/**
+ * The options of `openHost` and `runMaster`. Only `command` is required. The defaults are those of
+ * the command line, and `size` is 1.
+ */
 export type GivenMasterOptions = Optional<AcceptedMasterOptions> & Pick<MasterOptions, 'command'>;
+/** The options of `runQualification`. Every field is optional. */
 export type GivenQualificationOptions = Optional<QualificationOptions>;
+/**
+ * How a program stops a running master, hears its events and serves procedures. Every field is
+ * optional.
+ */
 export type GivenControl = Optional<MasterControl>;
 
 const given = <T>(options: Optional<T>): Partial<T> =>

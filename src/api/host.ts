@@ -192,7 +192,10 @@ const controlPorts = (
   };
 };
 
-/** Throws E_DIRECTORY, E_RECORD, E_NATIVE … before anything is coordinated. */
+/**
+ * Prepares a directory and its locks for `runQualification`. Rejects with E_DIRECTORY, E_RECORD,
+ * E_NATIVE … before anything is coordinated.
+ */
 export const openQualificationHost = async (
   host: QualificationHostOptions,
   options: GivenQualificationOptions = {},
@@ -388,7 +391,17 @@ const callFiles = (directory: RealDirectory, journals: string | null) => {
   return { journal, outbox };
 };
 
-/** Throws E_USAGE, E_COMMAND, E_DIRECTORY, E_RECORD, E_NATIVE … before anything is coordinated. */
+/**
+ * Prepares the directories, locks and workers of a master on this host, for `runMaster`. Rejects
+ * with E_USAGE, E_COMMAND, E_DIRECTORY, E_RECORD, E_NATIVE … before anything is coordinated.
+ *
+ * @example
+ * ```ts
+ * const options = { command: ['sha256sum', '{}'] };
+ * const ports = await openHost({ input: 'corpus', output: 'out', create: true }, options);
+ * await runMaster(options, ports);
+ * ```
+ */
 export const openHost = async (
   host: HostOptions,
   given: GivenMasterOptions,
@@ -456,11 +469,39 @@ export const openHost = async (
   };
 };
 
-/** Compiles the schemas of a procedure that other masters may call. Throws E_USAGE. */
+/**
+ * Compiles the schemas of a procedure that other masters may call. Give the result to `runMaster`
+ * in `calls.procedures`. Rejects with E_USAGE if the definition is wrong.
+ *
+ * @example
+ * ```ts
+ * const tickets = await defineProcedure({
+ *   name: 'tickets.take',
+ *   effect: 'journal',
+ *   arguments: { type: 'object', additionalProperties: false },
+ *   result: { type: 'object', additionalProperties: false, properties: { n: { type: 'integer' } } },
+ *   initialState: { n: 0 },
+ *   decide: (state) => ({ outcome: { ok: true, result: state as { n: number } }, effect: {} }),
+ *   reduce: (state) => ({ n: (state as { n: number }).n + 1 }),
+ * });
+ * ```
+ */
 export const defineProcedure = async (spec: ProcedureSpec): Promise<Procedure> =>
   procedureOf(spec, await loadSchemaCompiler());
 
-/** Runs a master from start to end, with the options that `openHost` was given. Never rejects. */
+/**
+ * Runs a master from start to end inside this process, with the options that `openHost` was given.
+ * The program must not block its event loop meanwhile. Never rejects: the outcome has the error.
+ *
+ * @example
+ * ```ts
+ * const options = { command: ['sha256sum', '{}'], workers: 4 };
+ * const ports = await openHost({ input: 'corpus', output: 'out', create: true }, options);
+ * const drain = AbortSignal.timeout(3_600_000);
+ * const { exitCode, error, summary } = await runMaster(options, ports, { drain });
+ * console.log(exitCode, error?.message ?? `${summary?.done} done`);
+ * ```
+ */
 export const runMaster = (
   options: GivenMasterOptions,
   ports: MasterPorts,

@@ -11,6 +11,12 @@ import { noticesBefore } from '../steps/outdated.ts';
 /**
  * Yields each item that has ended, once, with its newest result, in the order of the inputs. Throws
  * E_DIRECTORY, E_RECORD and other errors of reading.
+ *
+ * @example
+ * ```ts
+ * for await (const { name, status, lastLine } of readResults({ output: 'out' }))
+ *   console.log(name, status, lastLine);
+ * ```
  */
 export async function* readResults(options: ResultsOptions): AsyncGenerator<ItemResult> {
   const place = placeOfResults(undefined, options);

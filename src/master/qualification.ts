@@ -69,6 +69,7 @@ export interface QualificationSummary {
   readonly elapsedMs: number;
 }
 
+/** How a proof of the lock has ended. `runQualification` resolves to it. */
 export interface QualificationOutcome extends Pick<MasterOutcome, 'exitCode' | 'error' | 'rank'> {
   /** Null when the masters did not meet. */
   readonly summary: QualificationSummary | null;

@@ -5,6 +5,7 @@ import type { Campaign, NewBugs } from '../records/exploration/entry.ts';
 import type { ErrorCode } from '../records/errors.ts';
 import type { LockKind } from '../records/lock-kinds.ts';
 
+/** What a running master reports to `onEvent`. `kind` distinguishes the events. */
 export type MasterEvent =
   /** Some masters have not arrived yet, or a master of an earlier run may still be alive. */
   | { readonly kind: 'waiting'; readonly why: string }
@@ -123,6 +124,11 @@ export type MasterEvent =
   | { readonly kind: 'draining'; readonly why: string; readonly isImmediate?: true }
   | { readonly kind: 'quiescent'; readonly elapsedMs: number };
 
+/**
+ * The masters' agreement that no work was left.
+ *
+ * @internal The protocol that ends a job makes it; a program reads the counts of `RunSummary`.
+ */
 export interface QuiescenceProof {
   readonly token: string;
   /** Digest of the ledger positions on which every vote agreed. */
@@ -131,6 +137,7 @@ export interface QuiescenceProof {
   readonly votes: number;
 }
 
+/** The state of the job and the statistics of the run when a master ended. */
 export interface RunSummary {
   readonly epoch: string;
   readonly run: string;
@@ -177,6 +184,7 @@ export interface RunSummary {
 /** Message of E_INTERRUPTED when there is no job to resume yet. */
 export const STOPPED_EARLY = 'asked to stop before work began';
 
+/** How a master has ended. `runMaster` resolves to it. */
 export interface MasterOutcome {
   readonly exitCode: number;
   /** Null if the exit code is 0, or 1 (failed items). */

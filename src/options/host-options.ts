@@ -6,6 +6,7 @@ import type { StepOptions } from '../steps/step.ts';
 import type { Devices } from '../workers/devices.ts';
 import type { PinOptions } from '../workers/pinning.ts';
 
+/** The directories, inputs and equipment that `openHost` gives to a master. */
 export interface HostOptions {
   /** The coordination directory on this host; left out: .flockstep in the output directory. */
   readonly dir?: string;

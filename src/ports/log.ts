@@ -6,4 +6,5 @@ export interface Log {
   error(fields: Record<string, unknown>, message: string): void;
 }
 
+/** A log that discards every line. It is the default of the option `log`. */
 export const silentLog: Log = { debug() {}, info() {}, warn() {}, error() {} };

@@ -60,7 +60,10 @@ export interface CallPorts {
   readonly outbox: (epoch: string, endpoint: string, peer: string) => JournalFiles;
 }
 
-/** Adds the ports for running items. Those that depend on the epoch are made once it is known. */
+/**
+ * The files, locks, clock and workers of one master. `openHost` makes them, and a program passes
+ * them to `runMaster` unchanged.
+ */
 export interface MasterPorts extends ControlPorts {
   readonly calls: CallPorts;
   readonly workers: (epoch: string, incarnation: string) => WorkerPool;

@@ -8,6 +8,7 @@
  */
 import { constants } from 'node:os';
 
+/** What `ERRORS` says about one code. */
 export interface ErrorEntry {
   /** The exit status of a command that ends with this error. */
   readonly exitCode: number;
@@ -17,6 +18,7 @@ export interface ErrorEntry {
   readonly remedy: string;
 }
 
+/** Every error code, with its exit status, its cause and its remedy. */
 export const ERRORS = {
   E_USAGE: {
     exitCode: 2,
@@ -230,6 +232,7 @@ export const ERRORS = {
   },
 } as const satisfies Record<string, ErrorEntry>;
 
+/** The `code` of a FlockstepError, and a key of `ERRORS`. */
 export type ErrorCode = keyof typeof ERRORS;
 
 /** What to do about an error. `command` is the flockstep command whose help a usage error refers to. */
@@ -254,6 +257,21 @@ export const boundedText = (text: string): string =>
     .replaceAll(/[\r\n]+/g, ' ')
     .slice(0, 512);
 
+/**
+ * The error that the library throws. Its `code` says what went wrong, and `exitCode` is the status
+ * with which a command would end. Test for it with `isFlockstepError`, and match on `code`, not on
+ * the message.
+ *
+ * @example
+ * ```ts
+ * try {
+ *   await openJob('out');
+ * } catch (error) {
+ *   if (!isFlockstepError(error) || error.code !== 'E_DIRECTORY') throw error;
+ *   console.error(error.message, ERRORS[error.code].remedy);
+ * }
+ * ```
+ */
 export class FlockstepError extends Error {
   readonly code: ErrorCode;
   readonly exitCode: number;
@@ -277,6 +295,10 @@ export function refuseUsage(message: string): never {
   throw new FlockstepError('E_USAGE', message);
 }
 
+/**
+ * Whether `value` is a FlockstepError. Unlike `instanceof`, it also accepts one from another copy
+ * of the package.
+ */
 export const isFlockstepError = (value: unknown): value is FlockstepError =>
   typeof value === 'object' && value !== null && BRAND in value;
 

@@ -1,9 +1,14 @@
 /** The kinds of lock, and which of them masters may use together [P-103 to P-105]. */
 
 export const LOCK_KINDS = ['flock', 'fcntl', 'names'] as const;
+/**
+ * How masters exclude each other: by flock(2), by the record locks of fcntl(2), or by creating
+ * names.
+ */
 export type LockKind = (typeof LOCK_KINDS)[number];
 
 export const LOCK_OPTIONS = ['auto', ...LOCK_KINDS] as const;
+/** A kind of lock, or 'auto', which tries flock and then fcntl. */
 export type LockOption = (typeof LOCK_OPTIONS)[number];
 
 /** The kinds that the kernel implements, in the order in which `auto` tries them. */

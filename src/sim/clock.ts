@@ -6,6 +6,7 @@ import { setMaxListeners } from 'node:events';
 import type { Clock } from '../ports/clock.ts';
 import type { Owner, Scheduler } from './scheduler.ts';
 
+/** How the clock of a simulated process differs from virtual time. */
 export interface ClockSkew {
   /** The value of `now()` at virtual time 0. */
   readonly originMs: number;
@@ -15,8 +16,14 @@ export interface ClockSkew {
   readonly wallMs: number;
 }
 
+/** A clock that shows virtual time exactly, and whose wall time begins on 1 January 2027. */
 export const NO_SKEW: ClockSkew = { originMs: 0, rate: 1, wallMs: Date.UTC(2027, 0, 1) };
 
+/**
+ * The clock of one simulated process, with its own origin and drift.
+ *
+ * @internal `SimulatedWorld` builds it for each master; a test uses `master.ports`.
+ */
 export class SimulatedClock implements Clock {
   readonly skew: ClockSkew;
   private readonly scheduler: Scheduler;

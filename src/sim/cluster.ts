@@ -39,8 +39,10 @@ import { SimulatedWakeup } from './wakeup.ts';
 import { SimulatedWorkers, type HostFiles, type SimulatedCommand } from './workers.ts';
 import type { MasterExit, SimulatedLogLine, SimulatedPorts } from './master-ports.ts';
 
+/** The coordination directory in `world.files`. */
 export const SHARED_ROOT = 'shared';
 
+/** The seed, hosts and faults of a world for `simulate`. */
 export interface WorldOptions {
   readonly seed: string | number;
   /** Number of hosts, each with its own mount. Default: 1. */
@@ -55,6 +57,7 @@ export interface WorldOptions {
   readonly keepTrace?: boolean;
 }
 
+/** The host, workers and command of a process for `world.createMaster`. */
 export interface MasterPlan {
   readonly client: number;
   readonly name?: string;
@@ -142,6 +145,10 @@ export class SimulatedMaster {
   }
 }
 
+/**
+ * Simulated hosts that share one file system, with their processes, faults and virtual time.
+ * `simulate` and `startCluster` make one.
+ */
 export class SimulatedWorld {
   readonly seed: string;
   readonly random: SeededRandom;
@@ -409,8 +416,21 @@ const describeClock = (master: SimulatedMaster, drawn: boolean): string => {
 };
 
 /**
- * Runs `body` in a new world, in virtual time, until it settles. An error from the world or the
- * body is rethrown with the seed and the fault plan appended to its message.
+ * Runs `body` in a new world, in virtual time, until it settles. The same seed repeats the same
+ * run. An error from the world or the body is rethrown with the seed and the fault plan appended to
+ * its message. To test a program that uses `join`, see `startCluster`.
+ *
+ * @example
+ * ```ts
+ * const exit = await simulate({ seed: 7 }, async (world) => {
+ *   const master = world.createMaster({ client: 0 });
+ *   const running = master.run((ports) => ports.clock.sleep(60_000));
+ *   await world.sleep(500);
+ *   master.kill();
+ *   return running;
+ * });
+ * console.log(exit.kind); // 'killed'
+ * ```
  */
 export const simulate = async <T>(
   options: WorldOptions,

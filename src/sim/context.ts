@@ -35,6 +35,11 @@ export interface ProcessParts {
   readonly kill: () => void;
 }
 
+/**
+ * The state that all ports of one simulated process share.
+ *
+ * @internal `SimulatedWorld` builds it for each master; a test uses `master.ports`.
+ */
 export class ProcessContext {
   readonly name: string;
   readonly client: number;

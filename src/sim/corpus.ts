@@ -24,7 +24,9 @@ import { SimulatedDirectory } from './directory.ts';
 import { joinPath } from './files.ts';
 import { readListed, SimulatedOutputFiles } from './output-files.ts';
 
+/** The input directory in `world.files`. */
 export const INPUT_ROOT = 'input';
+/** The output directory in `world.files`. */
 export const OUTPUT_ROOT = 'output';
 
 /** The source of the inputs: the files below `input/`, or a list that rank 0 stores. */
@@ -47,6 +49,11 @@ const POLL_MS = 20;
 
 const fanOut = (id: string): string => `${id.slice(0, 2)}/${id}`;
 
+/**
+ * The inputs and results of a simulated master.
+ *
+ * @internal `SimulatedWorld` builds it for each master; a test uses `master.ports`.
+ */
 export class SimulatedCorpus extends ResultStore implements CorpusPort {
   private readonly context: ProcessContext;
   private readonly epoch: string;

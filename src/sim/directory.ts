@@ -46,6 +46,11 @@ const allocateUnzeroed = (length: number, written: number): Uint8Array => {
   return bytes.fill(0, written);
 };
 
+/**
+ * A shared directory as one simulated process sees it.
+ *
+ * @internal `SimulatedWorld` builds it for each master; a test uses `master.ports`.
+ */
 export class SimulatedDirectory implements SharedDirectory {
   private readonly context: ProcessContext;
   private readonly root: string;

@@ -32,6 +32,7 @@ export interface Scope {
   readonly untilMs?: number;
 }
 
+/** Makes a file operation fail with an errno, such as 'EIO'. */
 export interface ErrorRule extends Scope, Chance {
   readonly operation: FileOperation;
   readonly errno: string;
@@ -39,6 +40,7 @@ export interface ErrorRule extends Scope, Chance {
   readonly effect: 'before' | 'after';
 }
 
+/** How locks behave under a `LockRule`. Only 'honest' is correct. */
 export type LockMode =
   | 'honest'
   | 'always-grant'
@@ -87,6 +89,9 @@ export interface Partition {
   readonly untilMs: number;
 }
 
+/**
+ * The delays and faults of a simulated world. A test gives the fields that differ from `NO_FAULTS`.
+ */
 export interface FaultPlan {
   /** Duration of each asynchronous operation. This is a setting, not a fault. */
   readonly latencyMs: Range;
@@ -146,6 +151,7 @@ export interface FaultPlan {
 const NEVER: Chance = { probability: 0, budget: 0 };
 const AT_ONCE: Delay = { probability: 0, minMs: 0, maxMs: 0 };
 
+/** The default plan: operations take a little time, and none fails. */
 export const NO_FAULTS: FaultPlan = {
   latencyMs: { min: 0.1, max: 1 },
   synchronousMs: 0.02,

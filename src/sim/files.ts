@@ -72,6 +72,10 @@ const parentOf = memoize((path): { parent: string; name: string } => {
   return { parent: parts.join('/'), name };
 });
 
+/**
+ * The shared file system of a world: the server's state, and each client's view of it. A test
+ * prepares and inspects it as `world.files`.
+ */
 export class SimulatedFiles {
   readonly clients: number;
   readonly root: DirectoryNode;

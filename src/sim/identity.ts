@@ -38,6 +38,11 @@ export class SimulatedClient {
   }
 }
 
+/**
+ * The host and mount that a simulated process observes.
+ *
+ * @internal `SimulatedWorld` builds it for each master; a test uses `master.ports`.
+ */
 export class SimulatedIdentity implements IdentityPort {
   private readonly client: SimulatedClient;
   private readonly pid: number;

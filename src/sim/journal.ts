@@ -88,6 +88,11 @@ class SimulatedSegment implements SegmentHandle {
   }
 }
 
+/**
+ * The files of a simulated master's call journal.
+ *
+ * @internal `SimulatedWorld` builds it for each master; a test uses `master.ports`.
+ */
 export class SimulatedJournalFiles implements JournalFiles {
   readonly path: string;
   private readonly context: ProcessContext;

@@ -33,7 +33,11 @@ interface Holder {
   untilMs: number;
 }
 
-/** The holders of each inode's lock. */
+/**
+ * The holders of each inode's lock.
+ *
+ * @internal `SimulatedWorld` builds it; a test changes how locks behave with a `LockRule`.
+ */
 export class LockTable {
   private readonly holders = new Map<number, Holder[]>();
   private readonly released = new Set<number>();
@@ -126,6 +130,11 @@ export class LockTable {
   }
 }
 
+/**
+ * The file locks of one simulated process.
+ *
+ * @internal `SimulatedWorld` builds it for each master; a test uses `master.ports`.
+ */
 export class SimulatedLocks implements LockPort {
   readonly kinds = LOCK_KINDS;
   private readonly context: ProcessContext;

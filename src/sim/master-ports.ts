@@ -13,6 +13,10 @@ import type { Random } from '../ports/random.ts';
 import type { Wakeup } from '../ports/wakeup.ts';
 import type { WorkerPool } from '../ports/workers.ts';
 
+/**
+ * The files, locks, clock and workers of a simulated master. `runMaster` accepts them in place of
+ * those of `openHost`.
+ */
 export interface SimulatedPorts {
   readonly incarnation: string;
   readonly directory: SharedDirectory;
@@ -43,6 +47,7 @@ export type MasterExit<T> =
   | { readonly kind: 'threw'; readonly error: unknown }
   | { readonly kind: 'killed' };
 
+/** A line that a simulated master has logged, with its virtual time. */
 export interface SimulatedLogLine {
   readonly atMs: number;
   readonly level: 'debug' | 'info' | 'warn' | 'error';

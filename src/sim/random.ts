@@ -39,6 +39,7 @@ export interface Range {
   readonly max: number;
 }
 
+/** Random numbers that depend only on a seed. They are not cryptographically strong. */
 export class SeededRandom implements Random {
   readonly seed: string;
   private readonly next: () => number;

@@ -19,7 +19,11 @@ import type { Trace } from './trace.ts';
  */
 const STUCK_EVENTS_MAX = 200_000;
 
-/** A simulated process, or the driver. It can be paused, blocked and killed. */
+/**
+ * A simulated process, or the driver. It can be paused, blocked and killed.
+ *
+ * @internal Only the `Scheduler` takes it.
+ */
 export interface Owner {
   readonly name: string;
   readonly alive: boolean;
@@ -33,6 +37,11 @@ interface MutableOwner {
   stoppedUntilMs: number;
 }
 
+/**
+ * A scheduled event that can be cancelled.
+ *
+ * @internal Only the `Scheduler` makes it.
+ */
 export interface Timer {
   cancel(): void;
 }
@@ -43,11 +52,21 @@ interface Event extends HeapEntry {
   action: (() => void) | null;
 }
 
+/**
+ * How many events a world has run, and in how much virtual time.
+ *
+ * @internal Only the `Scheduler` makes it.
+ */
 export interface RunStatistics {
   readonly events: number;
   readonly virtualMs: number;
 }
 
+/**
+ * The event loop of a world's virtual time.
+ *
+ * @internal `simulate` drives it; a test uses `world.now`, `world.sleep` and `world.until`.
+ */
 export class Scheduler {
   /** The owner of the test's own code. It is never paused. */
   readonly driver: Owner;

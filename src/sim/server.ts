@@ -32,6 +32,7 @@ export class ServerLoad {
   }
 }
 
+/** A step of the simulated file system at which an `ErrorRule` or a `KillRule` can apply. */
 export type FileOperation =
   | 'read'
   | 'list'

@@ -7,6 +7,7 @@ import { createHash, type Hash } from 'node:crypto';
 
 const LINES_KEPT = 2_000;
 
+/** The ordered log of a world's events. Equal digests show that two runs were identical. */
 export class Trace {
   private readonly hash: Hash = createHash('sha256');
   private readonly keepAll: boolean;

@@ -15,6 +15,11 @@ const BACKOFF_MS_MAX = 20;
 const backoffMs = (attempt: number): number =>
   attempt <= 0 ? SPIN_MS : Math.min(BACKOFF_MS_MAX, SPIN_MS * 2 ** Math.min(attempt, 16));
 
+/**
+ * Ends the waits of one simulated process when a register may have changed.
+ *
+ * @internal `SimulatedWorld` builds it for each master; a test uses `master.ports`.
+ */
 export class SimulatedWakeup implements Wakeup {
   private readonly context: ProcessContext;
   private readonly clock: SimulatedClock;

@@ -40,6 +40,7 @@ export interface SimulatedExecution {
   readonly startError?: string;
 }
 
+/** Stands for an item's command: it says what the command would print, leave and take. */
 export type SimulatedCommand = (input: Uint8Array, assignment: Assignment) => SimulatedExecution;
 
 /** File access by host path, as a command has it. */
@@ -76,6 +77,11 @@ const KILL_MS = 2;
 const ACKNOWLEDGE_MS = 1;
 const LATE_RESULT_MS = { min: 500, max: 5_000 };
 
+/**
+ * The worker pool of one simulated master, which runs a `SimulatedCommand`.
+ *
+ * @internal `SimulatedWorld` builds it for each master; a test uses `master.ports`.
+ */
 export class SimulatedWorkers implements WorkerPool {
   readonly size: number;
   private readonly context: ProcessContext;

@@ -49,7 +49,16 @@ const specOf = (options: SubmitOptions, { paths, values }: GivenSources): JobSpe
   return { ...spec, flags: joinFlags(named, spec.flags) };
 };
 
-/** Queues the batch jobs, and resolves without waiting for them. The same call again resumes the job. */
+/**
+ * Queues a job on the batch system, as `flockstep submit` does, and resolves without waiting for
+ * it. The same call again resumes the job.
+ *
+ * @example
+ * ```ts
+ * const job = await submit({ command: ['./model', '{}'], values: [1, 2], output: 'out', time: '2h' });
+ * for await (const result of job.follow()) console.log(result.name, String(await result.stdout()));
+ * ```
+ */
 export const submit = async (options: SubmitOptions): Promise<Job> => {
   checkOptionNames(options, OPTIONS);
   const sources = sourcesOf(options);

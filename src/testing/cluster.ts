@@ -106,6 +106,21 @@ const allEnded = async (members: readonly TestMember[]): Promise<void> => {
     await members[count]?.ended.catch(() => undefined);
 };
 
+/**
+ * Starts a cluster inside this process, and resolves once all its members have joined. They have
+ * the interface of `join`. By default they use files in memory and virtual time, so a test can kill
+ * or pause them and need not wait for a timeout. Always close the cluster.
+ *
+ * @example
+ * ```ts
+ * const cluster = await startCluster({ masters: 3 });
+ * try {
+ *   await Promise.all(cluster.members.map((member) => member.barrier()));
+ * } finally {
+ *   await cluster.close();
+ * }
+ * ```
+ */
 export const startCluster = async (options: ClusterOptions): Promise<TestCluster> => {
   if (!Number.isSafeInteger(options.masters) || options.masters < 1)
     throw new FlockstepError('E_USAGE', 'a cluster has at least one master');

@@ -14,6 +14,7 @@ import type { FaultBounds, FaultPlan, SimulatedWorld } from '../sim/index.ts';
 import { masterOptionsOf, type AcceptedMasterOptions } from '../api/defaults.ts';
 import type { AgentMessage } from '../agent/messages.ts';
 
+/** The members, inputs and faults of a cluster for `startCluster`. */
 export interface ClusterOptions {
   readonly masters: number;
   /** With true, members join and leave independently. By default all of them meet at the start. */
@@ -34,6 +35,7 @@ export interface ClusterOptions {
   readonly faults?: Partial<FaultPlan> | { readonly drawn: FaultBounds };
 }
 
+/** A member of a test cluster. In memory, it can also be killed or paused. */
 export interface TestMember extends Cluster {
   /** Ends the member abruptly, like SIGKILL. */
   kill(): void;
@@ -41,6 +43,7 @@ export interface TestMember extends Cluster {
   pause(durationMs: number): void;
 }
 
+/** A running cluster of `startCluster`. */
 export interface TestCluster {
   /** In the order in which they were started. */
   readonly members: readonly TestMember[];

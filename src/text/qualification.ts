@@ -37,6 +37,11 @@ export interface QualificationContext {
   readonly elapsedMs: number;
 }
 
+/**
+ * Builds the record that `flockstep qualify --json` prints.
+ *
+ * @internal The command line uses it; a program reads the `QualificationOutcome`.
+ */
 export const qualificationOf = (
   outcome: QualificationOutcome,
   context: QualificationContext,
@@ -126,7 +131,11 @@ const generationRow = ({ generations }: Qualification): string[] => {
   ];
 };
 
-/** Ends with a newline. */
+/**
+ * The text that `flockstep qualify` prints. It ends with a newline.
+ *
+ * @internal The command line uses it, and its wording may change.
+ */
 export const qualificationText = (
   record: Qualification,
   how: { readonly colour: boolean; readonly full: boolean },

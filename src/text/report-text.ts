@@ -201,7 +201,11 @@ export const textLine = (report: Report, { colour }: TextContext): string => {
 export const textOfFailure = (report: Report, context: TextContext): string =>
   [headline(report, context.colour), ...failedRows(report, context), ''].join('\n');
 
-/** Ends with a newline. */
+/**
+ * The text that `flockstep run` prints at its end. It ends with a newline.
+ *
+ * @internal The command line uses it, and its wording may change.
+ */
 export const textReport = (report: Report, context: TextContext): string => {
   const isJoined = report.view !== null;
   const results = shellWords(['flockstep', 'results', context.output]);

@@ -69,8 +69,16 @@ const hostOf = (inputs: JobInputs, place: { dir: string; output: string }): Host
 };
 
 /**
- * Opens the job that has `directory` as its output or coordination directory. The job may be queued,
- * running or over. Rejects with E_DIRECTORY if there is none.
+ * Opens the job that has `directory` as its output or coordination directory. The job may be
+ * queued, running or over. Rejects with E_DIRECTORY if there is none.
+ *
+ * @example
+ * ```ts
+ * const job = await openJob('out');
+ * await job.add({ values: [4, 5] });
+ * const { exitCode, status } = await job.wait();
+ * console.log(`exit ${exitCode}, ${status.items.done} done`);
+ * ```
  */
 export const openJob = async (directory: string, options: OpenJobOptions = {}): Promise<Job> => {
   if (typeof directory !== 'string') refuseUsage('openJob takes the path of an output directory');

@@ -4,6 +4,7 @@ import type { FlockstepError } from '../../records/errors.ts';
 import type { Status } from '../../records/generated/status.ts';
 import type { Steering } from '../../records/generated/steering.ts';
 
+/** The options of `openJob`. */
 export interface OpenJobOptions {
   /** The coordination directory, if several jobs share the output directory. */
   readonly dir?: string;
@@ -34,6 +35,7 @@ export interface JobInputs {
   readonly retryFailed?: boolean;
 }
 
+/** The command, the inputs and the nodes of a job for `submit`. */
 export interface SubmitOptions extends JobInputs, OpenJobOptions {
   /** The program and its arguments, with placeholders. No shell reads them. */
   readonly command: readonly string[];
@@ -65,6 +67,7 @@ export interface Abortable {
   readonly signal?: AbortSignal;
 }
 
+/** The options of `job.follow`. */
 export interface FollowOptions extends Abortable {
   /** If false, yields only the items that have ended so far. */
   readonly wait?: boolean;
@@ -72,6 +75,7 @@ export interface FollowOptions extends Abortable {
   readonly fields?: boolean;
 }
 
+/** How a job has ended. `job.wait` resolves to it. */
 export interface JobEnd {
   /** The exit status of `flockstep wait`: 0 if all items are done, 1 if some have failed. */
   readonly exitCode: number;

@@ -86,4 +86,8 @@ export interface OutsideProcedure extends ProcedureBase {
   run(args: object, context: CallContext): Promise<ProcedureOutcome>;
 }
 
+/**
+ * A procedure that a master can serve, as `defineProcedure` returns it. Its `effect` is its effect
+ * class, which determines what a crash can leave (docs/reference/calls.md).
+ */
 export type Procedure = ReadingProcedure | JournalProcedure | MarkedProcedure | OutsideProcedure;

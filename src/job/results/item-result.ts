@@ -12,6 +12,7 @@ export interface ResultField {
   readonly json: string;
 }
 
+/** What became of one item. `readResults` yields it. */
 export interface ItemResult extends Measured {
   /** Key of the item, under which its result is published. '' while a submitted job has not listed it. */
   readonly item: string;
@@ -64,6 +65,7 @@ export interface ItemResult extends Measured {
   readonly path: string | null;
 }
 
+/** Which job `readResults` reads, and how much of it. */
 export interface ResultsOptions {
   /** Output directory of the job. */
   readonly output: string;

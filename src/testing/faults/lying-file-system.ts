@@ -53,6 +53,7 @@ export interface LyingSettings {
   readonly frozen?: 1;
 }
 
+/** One mount of a `LyingFileSystem`. */
 export interface LyingMount {
   readonly point: string;
   /** Replaces all settings, starting with the mount's next operation. */
@@ -60,6 +61,7 @@ export interface LyingMount {
   unmount(): Promise<void>;
 }
 
+/** A compiled FUSE file system with faulty locks and stale caches. Each mount acts as a host. */
 export interface LyingFileSystem {
   mount(options: {
     /** The directory that all mounts show. */

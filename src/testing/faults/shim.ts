@@ -13,6 +13,7 @@ import { join } from 'node:path';
 import { errnoOf } from '../../records/errors.ts';
 import { compile, hasCompiler, writeLines } from './sources.ts';
 
+/** An LD_PRELOAD library that makes a program's file calls fail, hang or return wrong results. */
 export interface Shim {
   /** The variables to add to a program's environment. */
   readonly environment: { readonly LD_PRELOAD: string; readonly FLOCKSTEP_SHIM: string };
