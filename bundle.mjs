@@ -8,11 +8,11 @@ import { chmod, copyFile, mkdir, readFile, rm, writeFile } from 'node:fs/promise
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { build, transform } from 'esbuild';
-import { PACKAGE_ROOT, packageFile } from './dist/src/process/package-files.js';
+import { packageFile, packageRoot } from './dist/src/process/package-files.js';
 import { COMMAND_HEADER } from './dist/src/pack/launcher.js';
 
-const compiled = join(PACKAGE_ROOT, 'dist/src');
-const library = join(PACKAGE_ROOT, 'dist/library');
+const compiled = join(packageRoot(), 'dist/src');
+const library = join(packageRoot(), 'dist/library');
 
 /** The entry point of each program that the command line or the library starts. */
 const PROGRAMS = {
@@ -29,7 +29,7 @@ const COMMON = {
   platform: 'node',
   target: 'node20',
   format: 'esm',
-  absWorkingDir: PACKAGE_ROOT,
+  absWorkingDir: packageRoot(),
   logLevel: 'warning',
   sourcemap: true,
   sourcesContent: false,
@@ -43,7 +43,7 @@ const COMMON = {
 const makePrograms = async () => {
   for (const [name, entry] of Object.entries(PROGRAMS))
     await build({ ...COMMON, entryPoints: [entry], outfile: packageFile(name) });
-  const starter = join(PACKAGE_ROOT, 'src/workers/command/starter.py');
+  const starter = join(packageRoot(), 'src/workers/command/starter.py');
   await copyFile(starter, packageFile('pythonStarter'));
 };
 

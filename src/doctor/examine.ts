@@ -15,8 +15,6 @@ import type { DoctorTask } from './child.ts';
 import type { Line, Reading } from './examination.ts';
 import { packageFile } from '../process/package-files.ts';
 
-const DOCTOR_CHILD_FILE = packageFile('doctorChild');
-
 export interface Examination {
   readonly mount: MountFacts | null;
   readonly peerMount: MountFacts | null;
@@ -96,7 +94,7 @@ const runChild = async (session: Session, options: ExamineOptions): Promise<Chil
   const task: DoctorTask = { directory, peer, timeoutMs };
   const spawnedMs = performance.now();
   let startMs: number | null = null;
-  const child = Child.node([DOCTOR_CHILD_FILE, JSON.stringify(task)], {
+  const child = Child.node([packageFile('doctorChild'), JSON.stringify(task)], {
     stdio: ['pipe', 'pipe', 'inherit'],
     // Only this process gets the terminal's signals. It stops the child by closing its input.
     detached: true,

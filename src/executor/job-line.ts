@@ -9,7 +9,7 @@ import { shellWords } from '../words/words.ts';
 import { JOB_FLAGS, type FlagValues } from '../options/flags.ts';
 import { readSpec, type Parsed } from '../options/parse.ts';
 import { COMMANDS } from '../options/table.ts';
-import { SELF } from '../process/spawn-self.ts';
+import { selfWords } from '../process/spawn-self.ts';
 import { HOST_FAILED } from './outcomes.ts';
 import { fromArguments } from '../options/arguments.ts';
 import { flagArguments, pickFlags, type JobFlags, type JobSpec } from '../options/job-spec.ts';
@@ -77,7 +77,7 @@ export class JobLine {
   writeJoinScript(): Promise<void> {
     const shared = JOB_FLAGS.filter((name) => !OF_HOST.includes(name));
     const flags = { join: true, ...pickFlags(this.spec.flags, shared) };
-    const master = shellWords([...SELF, 'master', ...flagArguments(flags)]);
+    const master = shellWords([...selfWords(), 'master', ...flagArguments(flags)]);
     const lines = [
       '# Lets this host work on the calls of this job: sh join.sh [--workers N]',
       `cd ${shellWords([workingDirectory()])} || exit`,

@@ -2,11 +2,16 @@
  * Splits a command line into its command, flags and operands. Commander also suggests the nearest
  * match for a mistyped flag.
  */
-import { Command, CommanderError, Option } from 'commander';
+import type * as Commander from 'commander';
+import type { Command, CommanderError, Option } from 'commander';
+import { requireDependency } from '../process/package-files.ts';
 import { FlockstepError, refuseUsage } from '../records/errors.ts';
 import { FLAGS, type FlagName, type FlagSpec } from './flags.ts';
 import type { JobFlags, JobSpec } from './job-spec.ts';
 import { COMMANDS, type CommandSpec } from './table.ts';
+
+/** Commander requires Node's modules, which fails once a bundler has inlined it into an ES module. */
+const commander = (): typeof Commander => requireDependency('commander') as typeof Commander;
 
 export interface HelpRequest {
   readonly command: CommandSpec | null;
@@ -29,7 +34,7 @@ const optionOf = (name: FlagName, spelling?: string): Option => {
   const spec: FlagSpec = FLAGS[name];
   const short = spec.short === undefined ? '' : `-${spec.short}, `;
   const value = spec.value === null ? '' : ` <${spec.value.placeholder}>`;
-  const option = new Option((spelling ?? `${short}--${name}`) + value, spec.help);
+  const option = new (commander().Option)((spelling ?? `${short}--${name}`) + value, spec.help);
   // Commander would read --no-header as the negation of a flag --header.
   option.negate = false;
   if (spec.value === null) return option;
@@ -52,7 +57,7 @@ const usageError = (error: CommanderError): FlockstepError => {
 };
 
 const quietCommand = (name: string): Command =>
-  new Command(name)
+  new (commander().Command)(name)
     .exitOverride()
     .configureOutput({ writeOut: () => {}, writeErr: () => {}, outputError: () => {} })
     .helpOption(false)
@@ -106,7 +111,7 @@ export const splitLine = (words: readonly string[], warn?: (text: string) => voi
   try {
     program.parse(words, { from: 'user' });
   } catch (error) {
-    if (!(error instanceof CommanderError)) throw error;
+    if (!(error instanceof commander().CommanderError)) throw error;
     // Commander asks for its help whenever no command is named, also for --version.
     if (error.code !== 'commander.help') throw usageError(error);
     if (program.opts()['version'] === true) return { kind: 'version' };

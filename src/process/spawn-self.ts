@@ -1,11 +1,9 @@
 import { Child, type ChildOptions } from './child.ts';
 import { packageFile } from './package-files.ts';
 
-const MAIN = packageFile('main');
-
 /** The program and the script of this process, which start `flockstep` however it was installed. */
-export const SELF = [process.execPath, MAIN] as const;
+export const selfWords = (): readonly [string, string] => [process.execPath, packageFile('main')];
 
 /** Starts `flockstep` with these arguments, and with the Node options of this process. */
 export const spawnSelf = (args: readonly string[], options: ChildOptions): Child =>
-  Child.node([...process.execArgv, MAIN, ...args], options);
+  Child.node([...process.execArgv, packageFile('main'), ...args], options);

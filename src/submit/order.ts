@@ -17,7 +17,7 @@ import { withExploration } from '../run/explore.ts';
 import { itemNeedsOf, noticeOfMemoryFlag } from '../options/item-needs.ts';
 import { requestedOutput } from '../run/outputs.ts';
 import { settingsOf, sourcesOfItems, type Settings } from '../options/settings.ts';
-import { SELF } from '../process/spawn-self.ts';
+import { selfWords } from '../process/spawn-self.ts';
 import { readLists } from './lists.ts';
 import { planOf } from './plan.ts';
 import { stepOf } from '../api/host.ts';
@@ -142,7 +142,7 @@ export const scriptOf = (order: Order, submission: number): string => {
     identity: order.identity,
     replacementsMax: order.replacementsMax,
     directory: order.directory,
-    program: SELF,
+    program: selfWords(),
     options: flagArguments({
       ...order.spec.flags,
       'stored-input': order.inputs.map((input) => referenceTo(submission, input)),

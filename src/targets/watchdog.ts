@@ -2,8 +2,6 @@
 import { Child } from '../process/child.ts';
 import { packageFile } from '../process/package-files.ts';
 
-const PROGRAM = packageFile('watchdog');
-
 /** The time between TERM and KILL. On TERM, `afl-fuzz` kills its target and saves its state. */
 export const KILL_MS = 2_000;
 
@@ -31,7 +29,7 @@ export class Watchdog {
   beat(): void {
     if (this.#pids.size === 0) return;
     if (this.#child?.isRunning !== true)
-      this.#child = Child.node([PROGRAM, `${this.#patienceMs}`, `${KILL_MS}`], {
+      this.#child = Child.node([packageFile('watchdog'), `${this.#patienceMs}`, `${KILL_MS}`], {
         // Its own process group, so that it survives a KILL for the master's.
         detached: true,
         stdio: ['pipe', 'ignore', 'ignore'],

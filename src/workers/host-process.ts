@@ -6,15 +6,13 @@ import { helperEnvironment } from '../records/helper-environment.ts';
 import { Child } from '../process/child.ts';
 import { packageFile } from '../process/package-files.ts';
 
-const HOST_PROGRAM = packageFile('workerHost');
-
 const hosts = new Set<Child>();
 
 /**
  * The host gets its own session, because it must survive a signal to the master's process group in
  * order to kill the master's commands.
  */
-export const startHostProcess = (program = HOST_PROGRAM): Child => {
+export const startHostProcess = (program = packageFile('workerHost')): Child => {
   const host = Child.node([program], {
     detached: true,
     env: helperEnvironment(process.env).given,

@@ -25,7 +25,6 @@ import { namedPlace } from '../place.ts';
 import { readHead } from '../../fs/tail.ts';
 import { packageFile } from '../../process/package-files.ts';
 
-const PAGE = packageFile('reportPage');
 const STANDARD_OUTPUT = '-';
 const BEGINNING_BYTES = 4096;
 
@@ -133,7 +132,7 @@ export const report = async (parsed: Parsed): Promise<number> => {
   const data = packedReport({ ...facts, madeAt: Date.now(), place: output });
   const read: BugFacts['readHead'] = (path, bytesMax) => headOrNull(join(output, path), bytesMax);
   const bugs = found && bugsSection({ ...found, place: output, readHead: read });
-  const text = await pageOf(readFileSync(PAGE, 'utf8'), data, bugs);
+  const text = await pageOf(readFileSync(packageFile('reportPage'), 'utf8'), data, bugs);
   if (target === null) {
     await printData(text);
     return 0;

@@ -6,14 +6,20 @@
  * distinct outcomes: acquired, contended (EAGAIN, EWOULDBLOCK or EACCES), or failed with its own
  * errno and text. The call can still hang if the mount's lock service is down.
  */
-import { createRequire } from 'node:module';
 import type * as Native from 'fs-ext';
-import { FlockstepError, boundedText, errnoOf, messageOf } from '../../records/errors.ts';
+import {
+  FlockstepError,
+  boundedText,
+  errnoOf,
+  isFlockstepError,
+  messageOf,
+} from '../../records/errors.ts';
 import type { LockOutcome } from '../../ports/locks.ts';
+import { requireDependency } from '../../process/package-files.ts';
 
 type FlockSync = (descriptor: number, flags: 'exnb' | 'un') => void;
 
-const loadAddon = (): typeof Native => createRequire(import.meta.url)('fs-ext') as typeof Native;
+const loadAddon = (): typeof Native => requireDependency('fs-ext') as typeof Native;
 
 let flockSync: FlockSync | null = null;
 
@@ -24,6 +30,7 @@ export const loadFlock = (load: () => { flockSync: FlockSync } = loadAddon): Flo
     flockSync = load().flockSync;
     return flockSync;
   } catch (error) {
+    if (isFlockstepError(error)) throw error;
     throw new FlockstepError(
       'E_NATIVE',
       `the native flock addon fs-ext cannot be loaded: npm has not built it (${messageOf(error)})`,

@@ -21,7 +21,6 @@ import {
 } from './lock-messages.ts';
 import { packageFile } from '../../process/package-files.ts';
 
-const PROGRAM = packageFile('lockProcess');
 /** A busy host may take seconds to start a process, which says nothing about its locks. */
 const START_TIMEOUT_MS = 60_000;
 const WATCHDOG_MS = 20;
@@ -101,7 +100,7 @@ export class LockHelper {
 
   constructor(options: HelperOptions) {
     this.#options = options;
-    const child = Child.node([PROGRAM, options.root], {
+    const child = Child.node([packageFile('lockProcess'), options.root], {
       // A signal to the master's process group, as from a terminal, must reach only the master.
       detached: true,
       env: helperEnvironment(process.env).given,

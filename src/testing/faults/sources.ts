@@ -3,9 +3,9 @@ import { join } from 'node:path';
 import { spawnSync } from 'node:child_process';
 import { renameSync, writeFileSync } from 'node:fs';
 import { FlockstepError } from '../../records/errors.ts';
-import { PACKAGE_ROOT } from '../../process/package-files.ts';
+import { packageRoot } from '../../process/package-files.ts';
 
-const sourceOf = (name: string): string => join(PACKAGE_ROOT, 'src/testing/faults', name);
+const sourceOf = (name: string): string => join(packageRoot(), 'src/testing/faults', name);
 
 const compilerOf = (): string => process.env['CC'] ?? 'cc';
 

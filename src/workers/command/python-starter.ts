@@ -28,8 +28,6 @@ import {
 import { bytesOfText, hasRawBytes } from '../../words/bytes.ts';
 import { packageFile } from '../../process/package-files.ts';
 
-const PROGRAM = packageFile('pythonStarter');
-
 /**
  * A child between fork and exec gets its own environment, by which it is found, within this time.
  */
@@ -89,10 +87,14 @@ export class PythonStarter implements Starter {
 
   /** A Python before 3.8 is unfit, and so is one built without setsid in posix_spawn, as conda's. */
   private async tryInterpreter(interpreter: string, pipe: CapturePipe): Promise<void> {
-    const child = new Child(interpreter, ['-I', '-S', '-c', readFileSync(PROGRAM, 'utf8')], {
-      env: this.common,
-      stdio: ['pipe', 'pipe', 'ignore'],
-    });
+    const child = new Child(
+      interpreter,
+      ['-I', '-S', '-c', readFileSync(packageFile('pythonStarter'), 'utf8')],
+      {
+        env: this.common,
+        stdio: ['pipe', 'pipe', 'ignore'],
+      },
+    );
     this.child = child;
     const ready = new Promise<void>((resolve) =>
       child.readLines((line) => {
