@@ -42,10 +42,21 @@ export {
   type ClusterEvent,
   type MemberOptions,
   type NewInput,
-  type ServedProcedure,
+  type Recovery,
 } from './agent/cluster.ts';
+export type {
+  ArgumentsOf,
+  Decision,
+  JournalProcedure,
+  MarkedProcedure,
+  PersistentCall,
+  Procedures,
+  ResultOf,
+  ServedProcedure,
+} from './agent/procedures.ts';
+export { NdArray, type ElementType, type NumericArray } from './agent/values/nd-array.ts';
 export { Communicator, type MessageFilter, type ReceivedMessage } from './agent/communicator.ts';
-export type { WaitOptions } from './agent/group.ts';
+export type { FailureReason, WaitOptions } from './agent/wait.ts';
 export type { CompletionOptions, Item } from './agent/item.ts';
 export type {
   GivenControl as MasterControl,

@@ -11,17 +11,16 @@
  * and those of any other are released.
  */
 import { FlockstepError, boundedText, isFlockstepError, messageOf } from '../records/errors.ts';
-import { assertNever } from '../records/assert.ts';
-import type { Procedure, Calls } from '../calls/index.ts';
+import type { Calls } from '../calls/index.ts';
 import type { Clock } from '../ports/clock.ts';
 import type { WorkerPool } from '../ports/workers.ts';
 import { Lifetime } from '../ports/lifetime.ts';
+import type { MemberHooks } from '../master/member-link.ts';
 import type { MasterControl } from '../master/membership.ts';
 import type { MasterEvent, MasterOutcome } from '../members/events.ts';
-import { answerOf, messageOfEvent } from './events.ts';
-import { Exchanges } from './exchanges.ts';
-import { GroupOperation, viewEnded, type FailureReason, type WaitOptions } from './group.ts';
-import { Inbox } from './inbox.ts';
+import { messageOfEvent } from './events.ts';
+import { Group, type GroupOperation } from './group/group.ts';
+import { Served } from './group/served.ts';
 import {
   AGENT_VERSION,
   BAD_LINES_MAX,
@@ -29,12 +28,13 @@ import {
   parseRequest,
   type AgentMessage,
   type AgentRequest,
+  type AgentRequestOf,
 } from './messages.ts';
 import { ClientPool } from './pool.ts';
-import { Served } from './served.ts';
 import { deferred } from '../ports/queues.ts';
 import type { WriteFile } from './completion.ts';
 import { whyInexact } from './exact-json.ts';
+import { Wait, type FailureReason } from './wait.ts';
 
 export interface AgentWorld {
   readonly clock: Clock;
@@ -56,9 +56,12 @@ export interface AgentWorld {
   readonly reportOf?: (outcome: MasterOutcome) => object | null;
 }
 
-type Request<T extends AgentRequest['type']> = Extract<AgentRequest, { type: T }>;
-type OpenRequest = Request<'publish' | 'call' | 'exchange' | 'send' | 'receive'>;
+type OpenRequest = AgentRequestOf<'publish'> | GroupOperation;
 
+/** Finds a collective in a line that is no valid request. */
+const EXCHANGE_HEAD = /^\s*\{[^{]*"type"\s*:\s*"exchange"/;
+/** How long an agent that ends waits for the removal of its files. */
+const CLOSE_MS = 1_000;
 const DIED = 'its program died while it held the item';
 
 const usage = (text: string): FlockstepError => new FlockstepError('E_USAGE', text);
@@ -66,12 +69,16 @@ const usage = (text: string): FlockstepError => new FlockstepError('E_USAGE', te
 const bytesOf = (text = '', base64?: string): Buffer =>
   base64 === undefined ? Buffer.from(text, 'utf8') : Buffer.from(base64, 'base64');
 
-/** Throws E_USAGE if a number in the data would change. A response fails its call, whose caller waits. */
+/**
+ * Throws E_USAGE if a number in the data would change. A response fails its call and a contribution its
+ * round instead, because other members wait for them.
+ */
 const checkedNumbers = (request: AgentRequest, line: string): AgentRequest => {
   const hasData = ['call', 'respond', 'exchange', 'send'].includes(request.type);
   const why = hasData ? whyInexact(line) : '';
   if (why === '') return request;
   if (request.type === 'respond') return { type: 'respond', id: request.id, ok: false, text: why };
+  if (request.type === 'exchange') return { ...request, refused: `exchange: ${why}` };
   throw usage(`${request.type}: ${why}`);
 };
 
@@ -82,12 +89,13 @@ export class Agent {
   private readonly lifetime = new Lifetime();
   private readonly pool: ClientPool;
   private readonly served: Served;
-  private readonly exchanges: Exchanges;
-  private readonly inbox: Inbox;
+  /** Null until the master has met the others. */
+  private group: Group | null = null;
+  private readonly joined = deferred<Group>();
   private readonly drain = new AbortController();
   private readonly leaving = new AbortController();
   private readonly now = new AbortController();
-  private readonly openRequests = new Map<number, AbortController>();
+  private readonly openRequests = new Map<number, Wait>();
   private calls: Calls | null = null;
   /** Resolves when the next view's `Calls` is there. */
   private nextCalls = deferred();
@@ -96,7 +104,9 @@ export class Agent {
   private badLines = 0;
   private failed = false;
   private isClientGone = false;
-  private group = { view: 0, rank: 0, size: 1 };
+  private readsPacked = false;
+  /** Null until the client asks to leave. Resolves once the master has been told. */
+  private askedToLeave: Promise<void> | null = null;
   private readonly ending = deferred<number>();
   private onRoom = (): void => {};
 
@@ -105,8 +115,6 @@ export class Agent {
     const { clock, send, workers, writeFile } = this.world;
     this.pool = new ClientPool({ size: workers, clock, send, writeFile });
     this.served = new Served(send);
-    this.exchanges = new Exchanges(clock);
-    this.inbox = new Inbox(clock);
     this.ended = this.ending.promise;
   }
 
@@ -120,12 +128,12 @@ export class Agent {
     this.onRoom = listener;
   }
 
-  /** Handles one line from the client. Null means that the line exceeded the length limit. */
-  receive(line: string | null): void {
+  /** Handles one line from the client. Null means that the line, which began with `head`, was too long. */
+  receive(line: string | null, head = ''): void {
     this.line += 1;
     if (this.state === 'ended') return;
     const parsed = parseRequest(line);
-    if (!parsed.ok) return this.refuseLine(parsed.reason);
+    if (!parsed.ok) return this.refuseLine(parsed.reason, line ?? head);
     const { request } = parsed;
     try {
       this.dispatch(checkedNumbers(request, line ?? ''));
@@ -143,13 +151,14 @@ export class Agent {
     if (this.state !== 'running')
       return this.end({ exitCode: 0, error: null, rank: null, summary: null });
     const { hasClientDied, leave } = this.world;
-    const wasLeaving = this.leaving.signal.aborted || this.drain.signal.aborted || this.failed;
+    const wasLeaving = this.askedToLeave !== null || this.drain.signal.aborted || this.failed;
     const hasItems = this.pool.disconnect();
-    this.leaving.abort('the client is gone');
+    const left = this.askedToLeave ?? Promise.resolve(this.leaving.abort('the client is gone'));
     const endItems = (hasDied: boolean): void => {
       // A batch system signals the program and the agent together, which is no fault of an item.
       this.pool.endHeld(hasDied && !leave.aborted ? DIED : undefined);
-      this.now.abort('the client is gone');
+      // Before this master is leaving, `now` would stop the whole job.
+      void left.then(() => this.now.abort('the client is gone'));
     };
     if (hasItems && !wasLeaving && hasClientDied !== undefined) void hasClientDied().then(endItems);
     else endItems(false);
@@ -158,7 +167,7 @@ export class Agent {
   // --- Requests ---
 
   private dispatch(request: AgentRequest): void {
-    if (request.type === 'hello') return this.greet();
+    if (request.type === 'hello') return this.greet(request);
     if (this.state === 'new') throw usage('the first line must be hello');
     if (request.type === 'serve' || request.type === 'join') {
       if (this.state !== 'greeted') throw usage(`${request.type} comes before the master runs`);
@@ -174,52 +183,53 @@ export class Agent {
         return this.complete(request);
       case 'release':
         return this.pool.release(request.item, request.token);
+      case 'abandon':
+        return this.pool.abandon(request.item, request.token);
       case 'hold':
         return this.pool.setHold(request.on);
       case 'respond':
-        return this.served.respond(request);
+        if (!this.served.respond(request))
+          this.group?.store.discard([{ json: null, packed: request.packed }]);
+        return;
+      case 'read':
+        return this.group?.store.noteRead(request.receipt, request.ok);
       case 'cancel':
-        return this.openRequests.get(request.id)?.abort();
+        return this.openRequests.get(request.id)?.cancel();
       case 'leave':
-        return this.leaving.abort('asked to leave');
+        this.askedToLeave ??= this.leave(request);
+        return;
       case 'stop':
         this.drain.abort('asked to stop');
         if (request.kind === 'now') this.now.abort('asked to stop now');
         return;
-      case 'probe':
-        return this.world.send({
-          type: 'probed',
-          id: request.id,
-          message: this.inbox.probe(request),
-        });
       default:
         return this.begin(request);
     }
   }
 
-  private greet(): void {
+  private greet({ readsPacked = false }: AgentRequestOf<'hello'>): void {
     if (this.state !== 'new') throw usage('hello comes once');
     this.state = 'greeted';
+    this.readsPacked = readsPacked;
     const { send, version, pid } = this.world;
     send({ type: 'hello', v: AGENT_VERSION, version, pid });
   }
 
   private join(): void {
     this.state = 'running';
-    const procedures: Procedure[] = [
-      this.exchanges.procedure,
-      this.inbox.procedure,
-      ...this.served.procedures,
-    ];
     const control: MasterControl = {
       drain: this.drain.signal,
       leave: AbortSignal.any([this.world.leave, this.leaving.signal]),
       now: AbortSignal.any([this.world.now, this.now.signal]),
       onEvent: (event) => this.forwardEvent(event),
-      calls: { procedures, onOpen: (calls) => this.onCallsOpen(calls) },
+      calls: { onOpen: (calls) => this.onCallsOpen(calls) },
+      member: this.memberHooks(),
     };
     this.world.run(this.pool, control).then(
-      (outcome) => this.end(outcome),
+      async (outcome) => {
+        await Promise.race([this.group?.close(), this.world.clock.sleep(CLOSE_MS)]);
+        this.end(outcome);
+      },
       (error: unknown) => {
         const known = isFlockstepError(error) ? error : null;
         const code = known?.code ?? 'E_INVARIANT';
@@ -233,7 +243,43 @@ export class Agent {
     );
   }
 
-  private complete(request: Request<'complete'>): void {
+  private memberHooks(): MemberHooks {
+    return {
+      onJoined: (link, view) => {
+        this.group = new Group(link, view, {
+          clock: this.world.clock,
+          served: this.served,
+          readsPacked: this.readsPacked,
+          isLeaving: () => this.askedToLeave !== null || this.isClientGone,
+          callBuiltIn: async (procedure, args) => {
+            const calls = await this.openCalls();
+            return calls.call(calls.endpoint, procedure, args);
+          },
+        });
+        this.joined.resolve(this.group);
+        return this.group.procedures;
+      },
+      onView: (view) => this.group?.enter(view),
+      hasLeft: async () => {
+        const { link, finished, rosters } = await this.joined.promise;
+        if (this.drain.signal.aborted) return false;
+        // With a fixed membership, the first member that finishes ends the others.
+        return (
+          this.askedToLeave !== null ||
+          (link.isFailFast && (await finished.includeAny(rosters.current.ids)))
+        );
+      },
+    };
+  }
+
+  private async leave({ finished = false }: AgentRequestOf<'leave'>): Promise<void> {
+    const { group } = this;
+    if (finished && group !== null && group.rosters.current.ids.length > 1)
+      await group.finished.add(group.link.id);
+    this.leaving.abort('asked to leave');
+  }
+
+  private complete(request: AgentRequestOf<'complete'>): void {
     const { item, token, exitStatus = 0, stdout, stdoutBase64, stderr, failed } = request;
     if (stdout !== undefined && stdoutBase64 !== undefined)
       throw usage('complete: stdout and stdoutBase64 exclude each other');
@@ -246,60 +292,37 @@ export class Agent {
   private begin(request: OpenRequest): void {
     const { id } = request;
     if (this.openRequests.has(id)) throw usage(`id ${id} is in use`);
-    const ended = new AbortController();
-    this.openRequests.set(id, ended);
-    void this.answer(request, ended.signal).then(
+    // A call has a deadline of its own, which also says whether it was sent.
+    const deadlineMs =
+      'deadlineMs' in request && request.type !== 'call' ? request.deadlineMs : undefined;
+    const what = request.type === 'exchange' ? request.kind : request.type;
+    const wait = new Wait(what, this.world.clock, deadlineMs);
+    this.openRequests.set(id, wait);
+    void this.answer(request, wait).then(
       (message) => this.close(id, () => this.world.send(message)),
       (error: unknown) => this.close(id, () => this.refuse(id, error)),
     );
   }
 
-  private async answer(request: OpenRequest, signal: AbortSignal): Promise<AgentMessage> {
+  private async answer(request: OpenRequest, wait: Wait): Promise<AgentMessage> {
     if (request.type === 'publish') return this.publish(request);
-    const { id, deadlineMs } = request;
-    const options = { signal, deadlineMs };
-    switch (request.type) {
-      case 'call':
-        return this.call(request, options);
-      case 'exchange': {
-        const { kind, payload } = request;
-        const exchange = (): Promise<unknown[]> => this.exchanges.exchange(kind, payload, options);
-        const payloads = await this.inView(exchange, {
-          ...options,
-          usesRanks: kind === 'broadcast',
-        });
-        return { type: 'exchanged', id, payloads } as AgentMessage;
-      }
-      case 'send':
-        await this.inView(() => this.inbox.send(request.to, request.tag, request.data, options), {
-          ...options,
-          usesRanks: true,
-        });
-        return { type: 'sent', id };
-      case 'receive':
-        return {
-          type: 'received',
-          id,
-          ...(await this.inbox.receive(request, options)),
-        } as AgentMessage;
-      default:
-        return assertNever(request, 'request');
-    }
+    return (this.group ?? (await this.joined.promise)).answer(request, wait);
   }
 
   private close(id: number, sendAnswer: () => void): void {
+    this.openRequests.get(id)?.end();
     if (!this.openRequests.delete(id)) return;
     sendAnswer();
     if (this.openRequests.size === OPEN_REQUESTS_MAX - 1) this.onRoom();
   }
 
-  private async publish(request: Request<'publish'>): Promise<AgentMessage> {
+  private async publish(request: AgentRequestOf<'publish'>): Promise<AgentMessage> {
     const { id, name, content, contentBase64, path } = request;
     const given = [content, contentBase64, path].filter((each) => each !== undefined);
     if (given.length !== 1)
       throw usage('publish needs exactly one of content, contentBase64 and path');
     const bytes = bytesOf(content, contentBase64);
-    await this.openCalls({});
+    await this.openCalls();
     const brought = await this.pool.bring({
       name,
       content: path === undefined ? { bytes } : { path },
@@ -308,81 +331,33 @@ export class Agent {
     return { type: 'published', id, item: brought.item, added: brought.kind === 'added' };
   }
 
-  private async call(request: Request<'call'>, options: WaitOptions): Promise<AgentMessage> {
-    const { id, peer, procedure, arguments: args, guarded = false } = request;
-    let calls: Calls;
-    try {
-      calls = await this.openCalls(options);
-    } catch (error) {
-      return answerOf(id, { kind: 'refused', status: 'CLOSED', text: messageOf(error) });
-    }
-    return answerOf(id, await calls.call(peer, procedure, args, { ...options, guarded }));
-  }
-
-  /**
-   * Waits for the current view's `Calls`; there is none during a view change. Throws E_EXCHANGE at
-   * the deadline.
-   */
-  private async openCalls(options: WaitOptions): Promise<Calls> {
-    const operation = new GroupOperation('waiting for the view', this.world.clock, options);
-    while (this.calls === null || this.calls.isClosed)
-      await operation.within(this.nextCalls.promise);
+  /** Waits for the current view's `Calls`; there is none during a view change. */
+  private async openCalls(): Promise<Calls> {
+    while (this.calls === null || this.calls.isClosed) await this.nextCalls.promise;
     return this.calls;
-  }
-
-  /**
-   * Runs an operation of the group. If its view ends, the failure waits for the next view, so that the
-   * client knows its new rank by then. An operation that `usesRanks` does not move to a later view.
-   */
-  private async inView<T>(
-    operate: () => Promise<T>,
-    options: WaitOptions & { readonly usesRanks: boolean },
-  ): Promise<T> {
-    const waiting = new GroupOperation('waiting for the view', this.world.clock, options);
-    const asked = this.group.view;
-    await this.openCalls(options);
-    if (options.usesRanks && asked > 0 && asked !== this.group.view)
-      throw viewEnded('nothing was sent');
-    const next = this.nextCalls.promise;
-    try {
-      return await operate();
-    } catch (error) {
-      if (isFlockstepError(error) && error.details['hasViewEnded'] === true)
-        await waiting.within(next);
-      throw error;
-    }
   }
 
   // --- Events from the master ---
 
   private onCallsOpen(calls: Calls): void {
     this.calls = calls;
-    this.exchanges.enter(this.group, calls);
-    this.inbox.enter(this.group, calls);
     this.nextCalls.resolve();
     this.nextCalls = deferred();
-    this.world.send({ type: 'open' });
+    this.world.send({ type: 'open', valuePrefix: this.group?.store.prefix ?? '' });
   }
 
   private forwardEvent(event: MasterEvent): void {
-    if (event.kind === 'joined' || event.kind === 'view') {
-      const { rank, size, view } = event;
-      this.group = { rank, size, view };
-    }
-    const message = messageOfEvent(event);
+    const message = messageOfEvent(event, this.group?.rosters.current.ids ?? []);
     if (message !== null) this.world.send(message);
   }
 
   private end(outcome: MasterOutcome): void {
     if (this.state === 'ended') return;
     this.state = 'ended';
-    const gone = new FlockstepError('E_INTERRUPTED', 'the master has ended');
-    for (const [id, ended] of this.openRequests) {
-      ended.abort();
-      this.refuse(id, gone);
-    }
+    const cause = outcome.error === null ? '' : `: ${outcome.error.message}`;
+    const gone = new FlockstepError('E_INTERRUPTED', `the master has ended${cause}`);
+    for (const id of this.openRequests.keys()) this.refuse(id, gone);
     this.openRequests.clear();
-    this.served.close();
     this.lifetime.end();
     const error = this.failed
       ? { code: 'E_USAGE', message: `${BAD_LINES_MAX} lines were not valid requests` }
@@ -396,8 +371,21 @@ export class Agent {
 
   // --- Refusals ---
 
-  private refuseLine(reason: string): void {
+  private refuseLine(reason: string, line: string): void {
     this.sendError(usage(reason));
+    if (EXCHANGE_HEAD.test(line)) {
+      // The other members must not pair this round with the client's next one.
+      const round = {
+        type: 'exchange',
+        id: 0,
+        kind: 'exchange',
+        payload: {},
+        refused: reason,
+      } as const;
+      this.group
+        ?.answer(round, new Wait(round.kind, this.world.clock, undefined))
+        .catch(() => undefined);
+    }
     this.badLines += 1;
     if (this.badLines < BAD_LINES_MAX) return;
     this.failed = true;
@@ -415,7 +403,7 @@ export class Agent {
       type: 'refused',
       id,
       code: known?.code ?? 'E_INVARIANT',
-      text: messageOf(error),
+      text: boundedText(messageOf(error)),
       ...(reason === undefined ? {} : { reason }),
     });
   }

@@ -20,9 +20,13 @@ export interface AgentChannel {
 
 /**
  * File access by host path, which the client uses to read an item's content and to write into its
- * `out`.
+ * `out`, and for the files of large values.
  */
 export interface ItemFiles {
   read(path: string): Promise<Uint8Array>;
   write(path: string, bytes: Uint8Array): Promise<void>;
+  /** Yields a file in parts, each valid until the next is asked for. Default: `read`. */
+  readParts?(path: string): AsyncIterable<Uint8Array>;
+  /** Creates a file, taking the next part while it writes one. Default: `write`. */
+  writeParts?(path: string, parts: Iterable<Uint8Array>): Promise<void>;
 }

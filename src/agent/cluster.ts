@@ -1,22 +1,17 @@
-/**
- * The client API of one cluster member. The coordination itself runs in an agent, behind an
- * `AgentChannel`.
- *
- * Every promise settles, at the latest when the member ends. The class installs no signal handler
- * and keeps no global state. Errors are FlockstepErrors. An aborted signal rejects with its reason,
- * except that `call` still resolves to an outcome. Revoking an item does not stop the work on it:
- * watch the item's `signal`.
- */
-import { FlockstepError, knownCode, messageOf } from '../records/errors.ts';
+/** The client API of one cluster member. The coordination itself runs in an agent, behind an `AgentChannel`. */
+import { FlockstepError, knownCode, refuseUsage } from '../records/errors.ts';
 import type { CallOptions, CallResult } from '../calls/index.ts';
 import type { AgentChannel, ItemFiles } from './channel.ts';
 import { Communicator } from './communicator.ts';
-import type { AgentMessage } from './messages.ts';
+import { GroupClient } from './group-client.ts';
+import type { AgentMessage, AgentMessageOf } from './messages.ts';
 import { Item } from './item.ts';
-import { Lines, askOrAbort, agentEndedError, type AgentMessageOf } from './lines.ts';
-import type { WaitOptions } from './group.ts';
+import { Lines, agentEndedError } from './lines.ts';
 import { deferred, type Deferred } from '../ports/queues.ts';
-import { REASON_CHARACTERS_MAX, withoutMiddle } from './reasons.ts';
+import { checkProcedureName, serve } from './procedures.ts';
+import type { ArgumentsOf, Procedures, ResultOf } from './procedures.ts';
+import { Transfer } from './values/transfer.ts';
+import type { WaitOptions } from './wait.ts';
 
 const EVENTS = [
   'waiting',
@@ -38,43 +33,76 @@ const EVENTS = [
  */
 export type ClusterEvent = AgentMessageOf<(typeof EVENTS)[number]>;
 
-/** A procedure that this member serves to other members. */
-export interface ServedProcedure {
-  /**
-   * `none` only reads. `outside` has side effects, so a crash may leave the call's outcome unknown.
-   */
-  readonly effect: 'none' | 'outside';
-  readonly deadlineMs?: number;
-  /** Returns the result. If it throws, the caller gets a failure with the error's message. */
-  run(args: object, from: string): Promise<object> | object;
-}
-
-export interface MemberOptions {
-  readonly procedures?: Readonly<Record<string, ServedProcedure>>;
+/** The options of a member that do not concern the job. */
+export interface MemberOptions<P = Procedures> {
+  /** What the other members may call, by name. Their types become those of `Cluster.call`. */
+  readonly procedures?: P;
+  /** Gets every event, from the first on. */
   readonly onEvent?: (event: ClusterEvent) => void;
   /** Aborting this signal makes the member leave. */
   readonly signal?: AbortSignal;
 }
 
+/** How a member has ended: 0 if no item is left, 1 if some have failed, or else the status of `error`. */
 export interface ClusterEnd {
   readonly exitCode: number;
   readonly error: { readonly code: string; readonly message: string } | null;
 }
 
+/** An input for `Cluster.publish`: its content or the path of a file, and optionally a name. */
 export type NewInput = { readonly name?: string | null } & (
   { readonly content: string | Uint8Array } | { readonly path: string }
 );
 
-export class Cluster {
+/** The group that `Cluster.recover` has formed, and how it differs from the one before. */
+export interface Recovery {
+  /** This member's new rank. */
+  readonly rank: number;
+  readonly size: number;
+  /** The ids of the members, by rank. */
+  readonly members: readonly string[];
+  /** The members that took part in the last completed operation and are gone, with their former ranks. */
+  readonly gone: readonly { readonly id: string; readonly rank: number; readonly host: string }[];
+  /** The ids of the members that did not take part in it. They have none of the program's state. */
+  readonly joined: readonly string[];
+}
+
+/**
+ * One member of a group of programs that share a directory. `join` makes one.
+ *
+ * All members must call the collectives (`barrier`, `broadcast`, `scatter`, `gather`, `exchange` and
+ * `allreduce`) in the same order. A collective returns a value only if exactly the expected members have
+ * taken part in it. Otherwise it rejects with E_EXCHANGE, and the survivors go on with `recover`.
+ *
+ * Values arrive as they were sent: JSON, typed arrays and `Buffer`s, also within objects, up to 2 GiB.
+ * Whatever would change, such as a `Date`, a `Map` or `NaN`, is refused with E_USAGE.
+ *
+ * Every promise settles, at the latest when the member ends. Errors are FlockstepErrors. An aborted signal
+ * rejects with its reason, except that `call` still resolves to an outcome.
+ *
+ * @example
+ * await using cluster = await join({ dir: 'job', output: 'out', create: true });
+ * const largest = await cluster.allreduce(cluster.rank, Math.max);
+ */
+export class Cluster<P = Procedures> {
+  /** This member's position among the current members. It shifts when one of a lower rank is gone. */
   rank = 0;
+  /** The current number of members. */
   size = 1;
+  /** This member's identity, which never changes. Calls and messages take it in place of a rank. */
+  id = '';
+  /** The ids of the current members, by rank. */
+  members: readonly string[] = [];
   /** The view number, which increases with each change of members. */
   view = 0;
+  /** The id of the job, which is the same in all its runs. */
   epoch = '';
   /** Generation of the latest proof of the lock, or null before the first proof. */
   generation: string | null = null;
   /** Resolves when this member has ended. Rejects if its agent exited without sending `ended`. */
   readonly ended: Promise<ClusterEnd>;
+  private readonly transfer: Transfer;
+  private readonly group: GroupClient;
   private readonly lines: Lines;
   private readonly files: ItemFiles;
   private readonly options: MemberOptions;
@@ -99,19 +127,21 @@ export class Cluster {
       (message) => this.receive(message),
       (why) => this.channelEnded(why),
     );
+    this.transfer = new Transfer(files);
+    this.group = new GroupClient(this.lines, this.transfer, () => this.view);
     channel.onProgramExit?.((failure) => this.abandon(failure));
   }
 
   /**
-   * Joins the cluster and resolves once the job is open. On failure it waits for the agent to exit,
+   * @internal Use `join`. Resolves once the job is open. On failure it waits for the agent to exit,
    * then rejects with the cause.
    */
-  static async enter(
+  static async enter<P = Procedures>(
     channel: AgentChannel,
     files: ItemFiles,
-    options: MemberOptions = {},
-  ): Promise<Cluster> {
-    const cluster = new Cluster(channel, files, options);
+    options: MemberOptions<P> = {},
+  ): Promise<Cluster<P>> {
+    const cluster = new Cluster<P>(channel, files, options as MemberOptions);
     try {
       await cluster.join();
       return cluster;
@@ -150,15 +180,25 @@ export class Cluster {
     }
   }
 
-  /** Yields items until the job is over. Leaving the loop early leaves no further item claimed. */
+  /**
+   * Yields items until the job is over. If the loop is left by an exception or `break`, its last item
+   * fails an attempt unless it is ended within 5 s. To keep an item for longer, take it with `claim`.
+   */
   async *work(options: { readonly signal?: AbortSignal } = {}): AsyncGenerator<Item, void, void> {
     for (;;) {
       const item = await this.claim(options);
       if (item === null) return;
-      yield item;
+      let isLeft = true;
+      try {
+        yield item;
+        isLeft = false;
+      } finally {
+        if (isLeft) item.abandon();
+      }
     }
   }
 
+  /** `for await (const item of cluster)` is `work()`. */
   [Symbol.asyncIterator](): AsyncGenerator<Item, void, void> {
     return this.work();
   }
@@ -185,63 +225,104 @@ export class Cluster {
     this.lines.send({ type: 'hold', on });
   }
 
-  async call(
+  /**
+   * Runs a procedure on the member with this rank or id. The procedure runs at most once, and the call
+   * outlives the joining and leaving of other members. It rejects only on misuse: every failure is an outcome.
+   *
+   * The first call of a rank that has passed to another member is refused with the status VIEW.
+   *
+   * @example
+   * const procedures = { square: { effect: 'none', run: ({ x }: { x: number }) => x * x } } as const;
+   * const cluster = await join({ dir: 'job', output: 'out', create: true, procedures });
+   * const answer = await cluster.call(0, 'square', { x: 7 }, { deadlineMs: 5_000 });
+   * if (answer.kind === 'replied' && answer.ok) console.log(answer.result + 1);
+   */
+  call<Name extends (keyof P & string) | (string & {})>(
     peer: number | string,
-    procedure: string,
-    args: object,
+    procedure: Name,
+    args: ArgumentsOf<P, Name>,
     options: CallOptions = {},
-  ): Promise<CallResult> {
-    const question = {
-      type: 'call',
-      peer,
-      procedure,
-      arguments: args as Record<string, unknown>,
-      guarded: options.guarded ?? false,
-    } as const;
-    return resultOf((await this.lines.ask(question, options)) as AgentMessageOf<'answer'>);
+  ): Promise<CallResult<ResultOf<P, Name>>> {
+    const answer = this.group.call({ peer, procedure }, args, options);
+    return answer as Promise<CallResult<ResultOf<P, Name>>>;
+  }
+
+  /** Contributes a payload and resolves to the payloads of all members, indexed by rank. */
+  exchange<T = unknown>(payload: unknown, options: WaitOptions = {}): Promise<T[]> {
+    return this.collect('exchange', payload, options);
+  }
+
+  /** Resolves when all members have called it. */
+  async barrier(options: WaitOptions = {}): Promise<void> {
+    await this.collect('barrier', null, options);
+  }
+
+  /** Resolves to the value of the member `root`, on every member. The others' `value` is ignored. */
+  async broadcast<T>(value: T, root = 0, options: WaitOptions = {}): Promise<T> {
+    const isRoot = this.rank === root;
+    const values = await this.collect<T>('broadcast', isRoot ? value : null, options, root);
+    return (isRoot ? (value ?? null) : values[root]) as T;
   }
 
   /**
-   * Contributes a payload and resolves to the payloads of all members, indexed by rank. All members
-   * must begin their exchanges in the same order.
+   * Resolves to `values[rank]` of the member `root`, which gives one value for each member. The others'
+   * `values` are ignored.
    */
-  exchange<T = unknown>(payload: unknown, options: WaitOptions = {}): Promise<T[]> {
-    return this.exchangeOf('exchange', payload, options);
-  }
-
-  async barrier(options: WaitOptions = {}): Promise<void> {
-    await this.exchangeOf('barrier', null, options);
-  }
-
-  /** Resolves to the value of the member `root`, on every member. */
-  async broadcast<T>(value: T, root = 0, options: WaitOptions = {}): Promise<T> {
-    this.checkRank(root);
-    const own = this.rank === root ? value : null;
-    return (await this.exchangeOf<T>('broadcast', own, options))[root] as T;
+  async scatter<T>(values: readonly T[] | null, root = 0, options: WaitOptions = {}): Promise<T> {
+    const contribution = (): { value: null } | { shares: readonly T[] } => {
+      if (this.rank !== root) return { value: null };
+      if (!Array.isArray(values)) refuseUsage('scatter: the root must give an array of values');
+      return { shares: values };
+    };
+    return (await this.group.exchange({ kind: 'scatter', root, contribution }, options))[root] as T;
   }
 
   /** Resolves to all values, indexed by rank, on the member `root`, and to null on the others. */
   async gather<T>(value: T, root = 0, options: WaitOptions = {}): Promise<T[] | null> {
-    this.checkRank(root);
-    const values = await this.exchangeOf<T>('gather', value, options);
-    return this.rank === root ? values : null;
+    const isRoot = this.rank === root;
+    const values = await this.collect<T>('gather', value, options, root);
+    return isRoot ? values : null;
   }
 
   /**
    * Reduces all members' values in rank order. With a pure reducer, every member gets the same
-   * result.
+   * result. The reducer gets copies, so it may add `right` to `left` in place.
+   *
+   * @example
+   * const total = await cluster.allreduce(count, (left, right) => left + right);
    */
   async allreduce<T>(
     value: T,
     reducer: (left: T, right: T) => T,
     options: WaitOptions = {},
   ): Promise<T> {
-    return (await this.exchangeOf<T>('allreduce', value, options)).reduce(reducer);
+    const values = await this.collect<T>('allreduce', value, options);
+    // `reduce` also passes an index and the array, which a function such as Math.max would use.
+    return values.reduce((left, right) => reducer(left, right));
   }
 
-  /** Returns a communicator for point-to-point messages within the current view. */
+  /**
+   * Forms the group anew after a collective has failed. It resolves when all current members have called
+   * it, and outlives further deaths. All survivors have failed in the same collective, so they can repeat it.
+   *
+   * The exception is a member that has given up a collective at the moment when the others completed it.
+   * `recover` then rejects with the reason `mismatch`. Call it again, and take one member's state.
+   *
+   * @example
+   * try {
+   *   sums = await cluster.allreduce(sumsOfShare(cluster.rank, cluster.size), add);
+   * } catch (error) {
+   *   if (!isFlockstepError(error) || error.code !== 'E_EXCHANGE') throw error;
+   *   const { gone } = await cluster.recover();
+   * }
+   */
+  recover(options: WaitOptions = {}): Promise<Recovery> {
+    return this.group.recover(options);
+  }
+
+  /** Returns a communicator for point-to-point messages, with the current members and their ranks. */
   communicator(): Communicator {
-    return new Communicator(this.lines, this, () => this.view);
+    return new Communicator(this.group, this);
   }
 
   /** Subscribes to future events and returns a function that unsubscribes. */
@@ -250,10 +331,21 @@ export class Cluster {
     return () => void this.listeners.delete(listener);
   }
 
-  /** Leaves the cluster once this member's items are completed or released. */
+  /**
+   * Says that this member has done its part, and leaves once its items are completed or released. The
+   * exit code is 0 if the job has no item left, and 75 if it has.
+   */
   leave(): Promise<ClusterEnd> {
-    this.lines.send({ type: 'leave' });
-    return this.ended;
+    return this.depart({ finished: true });
+  }
+
+  /**
+   * `await using` ends the member with its block. The items that it still holds fail an attempt. An
+   * exception may have ended the block, so only `leave` tells the others that the member has done its part.
+   */
+  async [Symbol.asyncDispose](): Promise<void> {
+    this.abandon('its member was disposed of while it held the item');
+    await this.depart({ finished: false }).catch(() => undefined);
   }
 
   /** Stops the whole job. `now` also revokes the items that members hold. */
@@ -265,7 +357,7 @@ export class Cluster {
   private async join(): Promise<void> {
     const { procedures = {}, signal } = this.options;
     signal?.throwIfAborted();
-    const abort = (): void => void this.leave().catch(() => undefined);
+    const abort = (): void => void this.depart({ finished: false }).catch(() => undefined);
     signal?.addEventListener('abort', abort, { once: true });
     void this.ended
       .catch(() => undefined)
@@ -275,24 +367,35 @@ export class Cluster {
       this.lines.close();
     };
     this.lines.greet();
-    for (const [procedure, { effect, deadlineMs }] of Object.entries(procedures))
+    for (const [procedure, served] of Object.entries(procedures)) {
+      checkProcedureName(procedure);
+      const { effect, deadlineMs } = { deadlineMs: undefined, ...served };
       this.lines.send(
         { type: 'serve', procedure, effect, ...(deadlineMs === undefined ? {} : { deadlineMs }) },
         refused,
       );
+    }
     this.lines.send({ type: 'join' }, refused);
     await this.opened.promise;
   }
 
-  private async exchangeOf<T>(kind: string, value: unknown, options: WaitOptions): Promise<T[]> {
-    const payload = (value ?? null) as Record<string, unknown>;
-    const answer = await askOrAbort(this.lines, { type: 'exchange', kind, payload }, options);
-    return (answer as AgentMessageOf<'exchanged'>).payloads as T[];
+  private depart({ finished }: { readonly finished: boolean }): Promise<ClusterEnd> {
+    void this.group.inOrder(() => this.lines.send({ type: 'leave', finished }));
+    return this.ended;
   }
 
-  private checkRank(rank: number): void {
-    if (!Number.isSafeInteger(rank) || rank < 0 || rank >= this.size)
-      throw new FlockstepError('E_USAGE', `there is no master ${rank} in this view`);
+  private collect<T>(
+    kind: string,
+    value: unknown,
+    options: WaitOptions,
+    root?: number,
+  ): Promise<T[]> {
+    const collective = {
+      kind,
+      ...(root === undefined ? {} : { root }),
+      contribution: () => ({ value }),
+    };
+    return this.group.exchange(collective, options) as Promise<T[]>;
   }
 
   private receive(message: AgentMessage): void {
@@ -307,14 +410,20 @@ export class Cluster {
         this.items.get(keyOf(message))?.revoke(message.reason);
         break;
       case 'request':
-        return void this.serve(message);
+        return void serve(message, this.options.procedures ?? {}, {
+          lines: this.lines,
+          transfer: this.transfer,
+        });
       case 'open':
+        this.transfer.prefix = message.valuePrefix;
         return this.opened.resolve();
       case 'joined':
       case 'view':
         this.rank = message.rank;
         this.size = message.size;
         this.view = message.view;
+        this.members = message.members;
+        this.id = message.members[message.rank] ?? '';
         if (message.type === 'joined') this.epoch = message.epoch;
         break;
       case 'qualified':
@@ -337,28 +446,6 @@ export class Cluster {
     if (claimant !== undefined) return claimant.resolve(item);
     this.spareClaims -= 1;
     void item.release().catch(() => undefined);
-  }
-
-  private async serve({
-    id,
-    procedure,
-    arguments: args,
-    from,
-  }: AgentMessageOf<'request'>): Promise<void> {
-    try {
-      const { procedures = {} } = this.options;
-      const served = Object.hasOwn(procedures, procedure) ? procedures[procedure] : undefined;
-      if (served === undefined) throw new Error(`${procedure} is not served`);
-      const result = (await served.run(args, from)) as Record<string, unknown>;
-      this.lines.send({ type: 'respond', id, ok: true, result });
-    } catch (error) {
-      this.lines.send({
-        type: 'respond',
-        id,
-        ok: false,
-        text: withoutMiddle(messageOf(error), REASON_CHARACTERS_MAX),
-      });
-    }
   }
 
   private finish({ exitCode, error }: AgentMessageOf<'ended'>): void {
@@ -411,11 +498,3 @@ const isEvent = (message: AgentMessage): message is ClusterEvent =>
   EVENTS.some((type) => type === message.type);
 
 const keyOf = ({ item, token }: { item: string; token: number }): string => `${item}.${token}`;
-
-const resultOf = ({ outcome, ok, status, text, result }: AgentMessageOf<'answer'>): CallResult => {
-  if (outcome === 'unknown') return { kind: 'unknown', text, known: null };
-  if (outcome === 'refused') return { kind: 'refused', status, text };
-  return ok
-    ? { kind: 'replied', ok: true, result: result ?? {} }
-    : { kind: 'replied', ok: false, status, text, result };
-};

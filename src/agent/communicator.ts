@@ -1,88 +1,123 @@
-/**
- * Point-to-point messages among the members of one view, for code that was written for MPI.
- *
- * Messages from one sender are received in the order of sending, both per tag and across tags, and
- * each at most once. `send` resolves when the message is in the receiver's inbox, and waits while
- * that is full. After a view change every method rejects with E_EXCHANGE: create a new
- * communicator, which has the new ranks.
- */
-import { FlockstepError } from '../records/errors.ts';
-import { askOrAbort, type Lines, type AgentMessageOf } from './lines.ts';
-import type { WaitOptions } from './group.ts';
+/** The client's interface for point-to-point messages. */
+import { refuseUsage } from '../records/errors.ts';
+import type { GroupClient } from './group-client.ts';
+import type { WaitOptions } from './wait.ts';
 
-/** Any JSON value, or a Uint8Array. */
-export type MessageData = unknown;
-
-export interface ReceivedMessage {
+/** A message that `Communicator.receive` has taken. */
+export interface ReceivedMessage<Data = unknown> {
+  /**
+   * The sender's rank in the communicator. It is -1 if the sender had left before the communicator was
+   * made, and another member has its rank.
+   */
   readonly from: number;
   readonly tag: number;
-  readonly data: MessageData;
+  readonly data: Data;
 }
 
-/** An omitted field matches every message. */
+/** Selects messages. An omitted field matches every message. */
 export interface MessageFilter {
-  readonly from?: number;
+  /** A rank in the communicator, or the id of a member. */
+  readonly from?: number | string;
   readonly tag?: number;
 }
 
-/** The wire form of message data. It keeps bytes distinct from JSON values. */
-type Packed = { readonly json: unknown } | { readonly base64: string };
+/** Every client wraps its data in this way, so that a released one can tell bytes from JSON. */
+type Wrapped = { readonly json: unknown } | { readonly base64: string };
 
-const packed = (data: MessageData): Packed =>
-  data instanceof Uint8Array
-    ? { base64: Buffer.from(data).toString('base64') }
-    : { json: data ?? null };
+/** As base64, this many bytes still travel within a line. */
+const PLAIN_BYTES_MAX = 23 * 1024;
 
-const unpacked = (value: Packed): MessageData =>
-  'base64' in value ? Uint8Array.from(Buffer.from(value.base64, 'base64')) : value.json;
+const wrapped = (data: unknown): Wrapped => {
+  if (!(data instanceof Uint8Array) || data.length > PLAIN_BYTES_MAX) return { json: data ?? null };
+  const base64 = Buffer.from(data).toString('base64');
+  return { base64, ...(Buffer.isBuffer(data) && { isBuffer: true }) };
+};
 
-const filterOf = ({ from, tag }: MessageFilter): MessageFilter => ({
-  ...(from === undefined ? {} : { from }),
-  ...(tag === undefined ? {} : { tag }),
-});
+/** A client in another language need not wrap its data. */
+const unwrapped = (data: unknown): unknown => {
+  if (typeof data !== 'object' || data === null) return data;
+  if ('json' in data) return data.json;
+  if (!('base64' in data) || typeof data.base64 !== 'string') return data;
+  const bytes = Buffer.from(data.base64, 'base64');
+  return 'isBuffer' in data ? bytes : Uint8Array.from(bytes);
+};
 
+/**
+ * Point-to-point messages, for code that was written for MPI. `Cluster.communicator` makes one.
+ *
+ * Its ranks are those of the moment when it was made, and never shift. Two members can use it for as long
+ * as both live, whoever else joins or leaves. Messages from one sender are received in the order of
+ * sending, each at most once, and also after their sender has left.
+ *
+ * @example
+ * const world = cluster.communicator();
+ * if (world.rank === 1) await world.send(0, 7, Float64Array.of(1, 2));
+ * if (world.rank === 0) console.log((await world.receive<Float64Array>({ from: 1, tag: 7 })).data);
+ */
 export class Communicator {
+  /** This member's rank. */
   readonly rank: number;
   readonly size: number;
-  private readonly lines: Lines;
+  /** The ids of the members, by rank. */
+  readonly members: readonly string[];
+  private readonly client: GroupClient;
   private readonly view: number;
-  private readonly viewNow: () => number;
 
-  constructor(lines: Lines, place: { rank: number; size: number }, viewNow: () => number) {
-    this.lines = lines;
+  /** @internal Use `Cluster.communicator`. */
+  constructor(
+    client: GroupClient,
+    place: { readonly rank: number; readonly view: number; readonly members: readonly string[] },
+  ) {
+    this.client = client;
     this.rank = place.rank;
-    this.size = place.size;
-    this.viewNow = viewNow;
-    this.view = viewNow();
+    this.size = place.members.length;
+    this.members = place.members;
+    this.view = place.view;
   }
 
-  async send(to: number, tag: number, data: MessageData, options: WaitOptions = {}): Promise<void> {
-    this.check();
-    if (!Number.isSafeInteger(to) || to < 0 || to >= this.size)
-      throw new FlockstepError('E_USAGE', `there is no master ${to} in this view`);
-    await askOrAbort(this.lines, { type: 'send', to, tag, data: packed(data) }, options);
+  /**
+   * Resolves when the message is in the inbox of `to`, which is a rank or an id, and waits while that is
+   * full. Rejects with the reason `view` if that member is gone.
+   */
+  async send(
+    to: number | string,
+    tag: number,
+    data: unknown,
+    options: WaitOptions = {},
+  ): Promise<void> {
+    if (typeof to === 'number' && this.members[to] === undefined)
+      refuseUsage(`there is no master ${to} in this view`);
+    await this.client.send({ to, tag, view: this.view }, wrapped(data), options);
   }
 
-  async receive(filter: MessageFilter = {}, options: WaitOptions = {}): Promise<ReceivedMessage> {
-    this.check();
-    const question = { type: 'receive', ...filterOf(filter) } as const;
-    const answer = (await askOrAbort(this.lines, question, options)) as AgentMessageOf<'received'>;
-    return { from: answer.from, tag: answer.tag, data: unpacked(answer.data as unknown as Packed) };
+  /**
+   * Takes the first matching message, and waits if there is none. It rejects with the reason `view`
+   * instead of waiting for a member that is gone. Without `from`, it does so once any member has joined,
+   * or has ended without calling `leave`; a new communicator then goes on.
+   */
+  async receive<Data = unknown>(
+    filter: MessageFilter = {},
+    options: WaitOptions = {},
+  ): Promise<ReceivedMessage<Data>> {
+    const message = await this.client.receive(
+      { type: 'receive', ...this.fieldsOf(filter) },
+      options,
+    );
+    return { ...message, data: unwrapped(message.data) as Data };
   }
 
   /** Describes the first matching message without removing it. Resolves to null if none matches. */
-  async probe(
+  probe(
     filter: MessageFilter = {},
   ): Promise<{ readonly from: number; readonly tag: number; readonly bytes: number } | null> {
-    this.check();
-    const answer = await this.lines.ask({ type: 'probe', ...filterOf(filter) });
-    return (answer as AgentMessageOf<'probed'>).message;
+    return this.client.probe({ type: 'probe', ...this.fieldsOf(filter) });
   }
 
-  private check(): void {
-    if (this.viewNow() !== this.view)
-      throw new FlockstepError('E_EXCHANGE', 'the view changed: make a new communicator', {
-        details: { reason: 'view' },
-      });
+  private fieldsOf({ from, tag }: MessageFilter): MessageFilter & { readonly view: number } {
+    return {
+      view: this.view,
+      ...(from === undefined ? {} : { from }),
+      ...(tag === undefined ? {} : { tag }),
+    };
   }
 }

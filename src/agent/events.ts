@@ -3,13 +3,18 @@ import { boundedText } from '../records/errors.ts';
 import { assertNever } from '../records/assert.ts';
 import type { CallResult } from '../calls/index.ts';
 import type { MasterEvent } from '../members/events.ts';
-import type { AgentMessage } from './messages.ts';
-import type { AgentMessageOf } from './lines.ts';
+import type { AgentMessage, AgentMessageOf } from './messages.ts';
 
-export const answerOf = (id: number, result: CallResult): AgentMessage => {
+export const answerOf = (id: number, result: CallResult): AgentMessageOf<'answer'> => {
   const answer = { type: 'answer', id, outcome: result.kind } as const;
   if (result.kind === 'replied' && result.ok)
-    return { ...answer, ok: true, status: 'OK', text: '', result: result.result } as AgentMessage;
+    return {
+      ...answer,
+      ok: true,
+      status: 'OK',
+      text: '',
+      result: result.result,
+    } as AgentMessageOf<'answer'>;
   const status = result.kind === 'unknown' ? '' : result.status;
   const value = result.kind === 'replied' ? result.result : null;
   return {
@@ -18,7 +23,7 @@ export const answerOf = (id: number, result: CallResult): AgentMessage => {
     status,
     text: boundedText(result.text),
     result: value,
-  } as AgentMessage;
+  } as AgentMessageOf<'answer'>;
 };
 
 const notice = (kind: AgentMessageOf<'notice'>['kind'], text: string): AgentMessage => ({
@@ -29,19 +34,22 @@ const notice = (kind: AgentMessageOf<'notice'>['kind'], text: string): AgentMess
 
 /**
  * Converts a master's event to a message for the client. Returns null for events that clients do
- * not get.
+ * not get. `members` are the ids of the current view.
  */
-export const messageOfEvent = (event: MasterEvent): AgentMessage | null => {
+export const messageOfEvent = (
+  event: MasterEvent,
+  members: readonly string[],
+): AgentMessage | null => {
   switch (event.kind) {
     case 'waiting':
       return { type: 'waiting', why: boundedText(event.why) };
     case 'joined': {
       const { rank, size, view, epoch, resumed } = event;
-      return { type: 'joined', rank, size, view, epoch, resumed };
+      return { type: 'joined', rank, size, view, epoch, resumed, members: [...members] };
     }
     case 'view': {
       const { rank, size, view } = event;
-      return { type: 'view', rank, size, view };
+      return { type: 'view', rank, size, view, members: [...members] };
     }
     case 'qualified': {
       const { verified, clients, generation, lock = 'flock' } = event;

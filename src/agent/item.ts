@@ -6,8 +6,8 @@
 import { FlockstepError, isFlockstepError } from '../records/errors.ts';
 import type { Settlement } from '../ports/workers.ts';
 import type { ItemFiles } from './channel.ts';
-import type { Lines, AgentMessageOf } from './lines.ts';
-import type { AgentRequest } from './messages.ts';
+import type { Lines } from './lines.ts';
+import type { AgentMessageOf, AgentRequest } from './messages.ts';
 import { deferred, type Deferred } from '../ports/queues.ts';
 import { DETAILS_CHARACTERS_MAX, withoutMiddle } from './reasons.ts';
 
@@ -110,7 +110,7 @@ export class Item {
   /** @internal Called by `Cluster` when the loop that got this item is left early. */
   abandon(): void {
     if (this.outcome !== null || this.revoked.signal.aborted) return;
-    this.lines.send({ type: 'abandon', ...this.lease } as unknown as AgentRequest);
+    this.lines.send({ type: 'abandon', ...this.lease });
   }
 
   /** @internal Called by `Cluster` when the agent reports the durable outcome. */

@@ -13,13 +13,13 @@ import {
   AGENT_LINE_BYTES_MAX,
   AGENT_VERSION,
   type AgentMessage,
+  type AgentMessageOf,
   type AgentRequest,
 } from './messages.ts';
-import type { Deferred } from '../ports/queues.ts';
-import type { WaitOptions } from './group.ts';
+import { deferred, type Deferred } from '../ports/queues.ts';
+import type { WaitOptions } from './wait.ts';
 import { exactJson } from './exact-json.ts';
 
-export type AgentMessageOf<T extends AgentMessage['type']> = Extract<AgentMessage, { type: T }>;
 type WithId = Extract<AgentRequest, { id: number }>;
 type WithoutId<R> = R extends unknown ? Omit<R, 'id'> : never;
 /** A request that expects an answer, before `ask` has assigned its id. */
@@ -32,7 +32,7 @@ export class Lines {
   private readonly channel: AgentChannel;
   private readonly onMessage: (message: AgentMessage) => void;
   private readonly onEnd: (why: string) => void;
-  private readonly questions = new Map<number, Omit<Deferred<AgentMessage>, 'promise'>>();
+  private readonly questions = new Map<number, Deferred<AgentMessage>>();
   /** Callbacks by line number, for the `error` message with which the agent rejects a line. */
   private readonly onRefused = new Map<number, (error: Error) => void>();
   private sent = 0;
@@ -58,16 +58,20 @@ export class Lines {
    * unregisters `refused`.
    */
   send(request: AgentRequest, refused: ((error: Error) => void) | null = null): () => void {
-    if (this.endReason !== null) {
-      refused?.(agentEndedError(this.endReason));
+    let text: string;
+    try {
+      text = checkedText(request);
+    } catch (error) {
+      if (refused === null || !isFlockstepError(error)) throw error;
+      refused(error);
       return () => undefined;
     }
-    const text = exactJson(request);
-    const why = whyNotRequest(request, text);
-    if (why !== '') {
-      const error = new FlockstepError('E_USAGE', `${request.type}: ${why}`);
-      if (refused === null) throw error;
-      refused(error);
+    return this.sendText(text, refused);
+  }
+
+  private sendText(text: string, refused: ((error: Error) => void) | null): () => void {
+    if (this.endReason !== null) {
+      refused?.(agentEndedError(this.endReason));
       return () => undefined;
     }
     this.sent += 1;
@@ -78,32 +82,35 @@ export class Lines {
   }
 
   greet(): void {
-    this.send({ type: 'hello', v: AGENT_VERSION });
+    this.send({ type: 'hello', v: AGENT_VERSION, readsPacked: true });
   }
 
   /**
    * Sends a request and awaits its answer. An abort only sends `cancel`: the answer still decides
    * the outcome.
    */
-  async ask(question: Question, { signal, deadlineMs }: WaitOptions = {}): Promise<AgentMessage> {
+  async ask(question: Question, options: WaitOptions = {}): Promise<AgentMessage> {
+    return this.begin(question, options);
+  }
+
+  /** Like `ask`, but throws E_USAGE at once if the request is invalid, and so was not sent. */
+  begin(question: Question, { signal, deadlineMs }: WaitOptions = {}): Promise<AgentMessage> {
     this.lastId += 1;
     const id = this.lastId;
-    const deadline = deadlineMs === undefined ? {} : { deadlineMs: Math.ceil(deadlineMs) };
-    const request = { ...question, ...deadline, id } as AgentRequest;
+    const hasDeadline = deadlineMs !== undefined && deadlineMs !== Infinity;
+    const deadline = hasDeadline ? { deadlineMs: Math.ceil(deadlineMs) } : {};
+    const text = checkedText({ ...question, ...deadline, id } as AgentRequest);
+    const answer = deferred<AgentMessage>();
     const cancel = (): void => void this.send({ type: 'cancel', id });
-    let forget = (): void => {};
-    try {
-      return await new Promise<AgentMessage>((resolve, reject) => {
-        this.questions.set(id, { resolve, reject });
-        forget = this.send(request, reject);
-        if (signal?.aborted === true) cancel();
-        else signal?.addEventListener('abort', cancel, { once: true });
-      });
-    } finally {
+    this.questions.set(id, answer);
+    const forget = this.sendText(text, answer.reject);
+    if (signal?.aborted === true) cancel();
+    else signal?.addEventListener('abort', cancel, { once: true });
+    return answer.promise.finally(() => {
       forget();
       this.questions.delete(id);
       signal?.removeEventListener('abort', cancel);
-    }
+    });
   }
 
   close(): void {
@@ -138,16 +145,10 @@ export class Lines {
   }
 }
 
-/** Like `ask`, but a cancelled request rejects with the signal's reason. */
-export const askOrAbort = async (
-  lines: Lines,
-  question: Question,
-  options: WaitOptions,
-): Promise<AgentMessage> => {
-  const { signal } = options;
-  signal?.throwIfAborted();
+/** Awaits an answer. A request that `signal` has cancelled rejects with the signal's reason. */
+export const orAbort = async <T>(answer: Promise<T>, { signal }: WaitOptions): Promise<T> => {
   try {
-    return await lines.ask(question, options);
+    return await answer;
   } catch (error) {
     if (isFlockstepError(error) && error.details['reason'] === 'cancelled')
       signal?.throwIfAborted();
@@ -156,7 +157,14 @@ export const askOrAbort = async (
 };
 
 /** Validates a request before it is sent, because the agent ends after too many invalid lines. */
-const whyNotRequest = (request: AgentRequest, text: string): string => {
+const checkedText = (request: AgentRequest): string => {
+  const text = exactJson(request);
+  const why = whyNotRequest(text);
+  if (why !== '') throw new FlockstepError('E_USAGE', `${request.type}: ${why}`);
+  return text;
+};
+
+const whyNotRequest = (text: string): string => {
   if (Buffer.byteLength(text) > AGENT_LINE_BYTES_MAX)
     return `longer than ${AGENT_LINE_BYTES_MAX} bytes: give a path instead`;
   const parsed: unknown = JSON.parse(text);

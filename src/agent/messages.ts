@@ -17,14 +17,19 @@ import { parseJson } from '../words/json.ts';
 import { withJoinedSurrogates } from './exact-json.ts';
 
 export type { AgentMessage, AgentRequest };
+export type AgentMessageOf<T extends AgentMessage['type']> = Extract<AgentMessage, { type: T }>;
+export type AgentRequestOf<T extends AgentRequest['type']> = Extract<AgentRequest, { type: T }>;
 
 export const AGENT_VERSION = 1;
-/** Limit on the length of a line, in either direction. */
+/** Limit on the length of a line from the client. */
 export const AGENT_LINE_BYTES_MAX = 2 * 1024 * 1024;
 /** The agent ends after this many invalid lines. */
 export const BAD_LINES_MAX = 16;
 /** The agent stops reading while this many requests are unanswered. */
 export const OPEN_REQUESTS_MAX = 256;
+
+/** The status of a call that was not sent, because its member is gone or its rank has shifted. */
+export const VIEW_STATUS = 'VIEW';
 
 export type ParsedRequest =
   | { readonly ok: true; readonly request: AgentRequest }
@@ -37,14 +42,17 @@ const TYPES = new Set([
   'claim',
   'complete',
   'release',
+  'abandon',
   'publish',
   'hold',
   'call',
   'respond',
   'exchange',
+  'recover',
   'send',
   'receive',
   'probe',
+  'read',
   'cancel',
   'leave',
   'stop',

@@ -6,33 +6,43 @@
  * member keeps this process alive until the member has ended. The other members may notice a killed
  * agent only after the member TTL.
  */
-import { mkdir, readFile, writeFile } from 'node:fs/promises';
-import { dirname } from 'node:path';
 import { Cluster, type MemberOptions } from '../agent/cluster.ts';
-import type { AgentChannel, ItemFiles } from '../agent/channel.ts';
-import { AGENT_LINE_BYTES_MAX } from '../agent/messages.ts';
+import type { AgentChannel } from '../agent/channel.ts';
+import type { Procedures } from '../agent/procedures.ts';
+import { memberFiles } from '../fs/member-files.ts';
+import { placementOf } from '../site/launcher.ts';
 import { FlockstepError, messageOf } from '../records/errors.ts';
 import { Child } from '../process/child.ts';
-import { LineSplitter } from '../words/lines.ts';
+import { forEachLine } from '../words/lines.ts';
 import type { LockOption } from '../records/lock-kinds.ts';
 import { onProgramExit, relayStopSignals } from './program-exit.ts';
 import { packageFile } from '../process/package-files.ts';
 import { toArguments, type JobFlags, type JobSpec } from '../options/job-spec.ts';
 
-/** As the options of `flockstep agent`; times in milliseconds. */
-export interface JoinOptions extends MemberOptions {
+/** The options of `join`. They are those of `flockstep agent`, with times in milliseconds. */
+export interface JoinOptions<P = Procedures> extends MemberOptions<P> {
   /** Coordination directory, on a file system that every member sees. */
   readonly dir: string;
+  /** The directory for the results of items. */
   readonly output: string;
   /** Directories, or files that list paths. Left out: the members publish the items. */
   readonly input?: string | readonly string[];
   /** Make both directories if absent. */
   readonly create?: boolean;
-  /** The number of members. Left out: join the members in the directory, or begin alone. */
+  /**
+   * The number of members, who all meet before `join` resolves. Default: the number of tasks that a
+   * launcher such as mpirun or srun has started. Without one, this member joins whoever is there.
+   */
   readonly size?: number;
-  /** Left out: a race on the directory decides. */
+  /** Default: the launcher's rank, or else a race on the directory decides. */
   readonly rank?: number;
+  /** Joins the members in the directory or begins alone, also under a launcher. Excludes `size`. */
+  readonly join?: boolean;
+  /** Ends all members when one is lost or leaves, as MPI does, instead of letting them recover. */
+  readonly failFast?: boolean;
+  /** The name under which the members meet. Default: the id of the launcher's job. */
   readonly run?: string;
+  /** Refuses any job but the one with this id. */
   readonly epoch?: string;
   /** The most items that this member holds or waits for at once. */
   readonly workers?: number;
@@ -40,6 +50,7 @@ export interface JoinOptions extends MemberOptions {
   readonly timeoutMs?: number;
   /** The time limits that an item gets in turn, each after an attempt that ran out of time. */
   readonly laterTimeoutsMs?: readonly number[];
+  /** Attempts before an item counts as failed. */
   readonly maxAttempts?: number;
   /** The failures that get another attempt. 'exit' stands for `item.fail`. Default: both. */
   readonly retryOn?: readonly ('exit' | 'timeout')[];
@@ -49,30 +60,32 @@ export interface JoinOptions extends MemberOptions {
   readonly maxFailures?: number | `${number}%`;
   /** Files that are left in `out` become items. */
   readonly feedback?: boolean;
+  /** A member that is silent for this long counts as dead. */
   readonly memberTtlMs?: number;
+  /** How long the members wait for each other at the start. */
   readonly joinTimeoutMs?: number;
+  /** How long one proof of the lock may take. */
   readonly clusterTimeoutMs?: number;
   /** 0: the lock is proved once, at the start. */
   readonly renewIntervalMs?: number;
   /** The kind of lock. Default: 'auto'. */
   readonly lock?: LockOption;
+  /** How long held items may still be completed when the member ends. */
   readonly shutdownGraceMs?: number;
+  /** A file with a secret that authenticates the members' calls and messages. */
   readonly clusterKey?: string;
 }
 
-const MAIN = packageFile('main');
 /** This much of the agent's standard error is kept, as the cause if it exits without a message. */
 const STDERR_CHARACTERS_MAX = 2000;
 
-const files: ItemFiles = {
-  read: (path) => readFile(path),
-  write: async (path, bytes) => {
-    await mkdir(dirname(path), { recursive: true });
-    await writeFile(path, bytes);
-  },
+/** An environment that contradicts itself counts, so that the agent names the contradiction. */
+const isOneOfSeveralTasks = (): boolean => {
+  const launched = placementOf(process.env);
+  return launched.kind === 'task' ? launched.placement.size > 1 : launched.kind === 'refused';
 };
 
-const specOf = (options: JoinOptions): JobSpec => {
+const specOf = (options: JoinOptions<unknown>): JobSpec => {
   const seconds = (ms: number | undefined): number | undefined =>
     ms === undefined ? undefined : ms / 1000;
   const list = (values: readonly unknown[] = []): string | undefined =>
@@ -100,7 +113,8 @@ const specOf = (options: JoinOptions): JobSpec => {
     'shutdown-grace': seconds(options.shutdownGraceMs),
     'cluster-key': options.clusterKey,
     input: options.input,
-    join: options.size === undefined,
+    join: options.join ?? (options.size === undefined && !isOneOfSeveralTasks()),
+    'fail-fast': options.failFast === true,
     create: options.create === true,
     feedback: options.feedback === true,
   };
@@ -111,7 +125,7 @@ class ProcessChannel implements AgentChannel {
   private readonly child: Child;
 
   constructor(spec: JobSpec) {
-    this.child = Child.node([MAIN, 'agent', ...toArguments(spec)], {
+    this.child = Child.node([packageFile('main'), 'agent', ...toArguments(spec)], {
       // A process group of its own: a terminal's INT is for this program, whose end is the agent's.
       detached: true,
       stdio: 'pipe',
@@ -126,10 +140,7 @@ class ProcessChannel implements AgentChannel {
   }
 
   listen(onLine: (line: string) => void, onEnd: (why: string) => void): void {
-    const lines = new LineSplitter((line) => {
-      if (line !== null) onLine(line);
-    }, AGENT_LINE_BYTES_MAX);
-    this.child.process.stdout?.on('data', (chunk: Buffer) => lines.push(chunk));
+    this.child.process.stdout?.on('data', forEachLine(onLine));
     void this.child.ended.then(({ status, signal, startError }) => {
       const words = startError === null ? this.child.stderrTail.trim() : messageOf(startError);
       onEnd(words === '' ? (signal ?? `exit status ${status}`) : words);
@@ -146,11 +157,18 @@ class ProcessChannel implements AgentChannel {
 }
 
 /**
- * Resolves when this program is a member of the cluster and the job is open. Otherwise rejects with
- * a FlockstepError that has the agent's error code.
+ * Makes this program a member of a group that shares only a directory. Resolves when the members have met
+ * and the job is open. Otherwise rejects with a FlockstepError that has the agent's error code.
+ *
+ * @example
+ * // Start it with `mpirun -n 4 node sum.js` or `srun -n 4 node sum.js`.
+ * await using cluster = await join({ dir: 'job', output: 'out', create: true });
+ * const sum = await cluster.allreduce(cluster.rank, (left, right) => left + right);
  */
-export const join = (options: JoinOptions): Promise<Cluster> => {
+export const join = async <P extends Procedures = Procedures>(
+  options: JoinOptions<P>,
+): Promise<Cluster<P>> => {
   if (options.dir === '' || options.output === '')
-    return Promise.reject(new FlockstepError('E_USAGE', 'dir and output are paths'));
-  return Cluster.enter(new ProcessChannel(specOf(options)), files, options);
+    throw new FlockstepError('E_USAGE', 'dir and output are paths');
+  return Cluster.enter(new ProcessChannel(specOf(options)), memberFiles, options);
 };

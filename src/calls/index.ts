@@ -2,7 +2,9 @@
 export { checker, controlProcedures } from './control.ts';
 export { describeJournal, describeLife, describeOutbox } from './inspect/journal.ts';
 export { bellFacts, describeCall, describeReply } from './inspect/mail.ts';
+export { KeptState, type ApplyEffect } from './kept-state.ts';
 export { type MailPace, rankOfEndpoint } from './mail.ts';
+export { type MemberCalls, MemberCallService } from './member-calls.ts';
 export { callRoot } from './outside.ts';
 export { OWN_PREFIX, procedureOf, type ProcedureSpec } from './procedures.ts';
 export { keyFingerprint } from './rules/authentication.ts';

@@ -4,8 +4,12 @@
  *
  * A call is announced until it is withdrawn. An answer is announced only while its call is, so a
  * received answer takes no space. Bells never displace other fields of a frame, and a peer's
- * malformed bells are ignored. A master that may no longer act neither sends nor receives. Mail
- * from processes outside the view is found by periodic listings.
+ * malformed bells are ignored.
+ *
+ * The mail of a rank ends with its view, and neither sends nor receives once the master may no longer
+ * act. It finds mail from processes outside the view by periodic listings. The mail of a member, whose
+ * endpoint is its incarnation, outlives views: while the master may not act, it only holds new answers
+ * back.
  */
 import { FlockstepError, messageOf } from '../records/errors.ts';
 import {
@@ -17,6 +21,7 @@ import {
   type WaitingMail,
 } from './rules/bells.ts';
 import { HEARTBEAT_MS } from '../records/limits.ts';
+import { isIncarnation } from '../records/ids.ts';
 import type { Frame } from '../records/record-kinds.ts';
 import type { Clock } from '../ports/clock.ts';
 import type { Log } from '../ports/log.ts';
@@ -62,9 +67,27 @@ interface PeerBells {
   readonly bells: ReadonlyMap<string, Bell>;
 }
 
+/** Another master of the view, whose register announces its mail. */
+export interface Sender {
+  readonly rank: number;
+  readonly frame: () => Frame | null;
+  readonly poll: () => unknown;
+}
+
+/** The senders by endpoint. */
+export type Senders = ReadonlyMap<string, Sender>;
+
+export const sendersByRank = (peers: Peers): Senders =>
+  new Map(
+    peers.ranks.map((rank) => [
+      endpointOfRank(rank),
+      { rank, frame: () => peers.frame(rank), poll: () => peers.get(rank).poll() },
+    ]),
+  );
+
 export interface RegisterMailContext extends FoldersContext {
   readonly own: OwnRegister;
-  readonly peers: Peers;
+  readonly senders: Senders;
   readonly clock: Pick<Clock, 'now'>;
   readonly wakeup: Wakeup;
   readonly log: Log;
@@ -88,11 +111,14 @@ export class RegisterMail implements ReplierMail {
   private readonly context: RegisterMailContext;
   private readonly folders: MailFolders;
   private readonly noise: NoiseKeeper;
-  private readonly ranks: ReadonlyMap<string, number>;
+  private readonly isOfMember: boolean;
+  private senders: Senders;
   private readonly posted = new PostedMail();
   private readonly peerBells = new Map<string, PeerBells>();
   /** Mail that was set aside. It is hidden until its sender stops announcing it. */
   private readonly ignored = new Set<string>();
+  /** Answers that were posted while this member might not act. */
+  private readonly held = new Set<Posted>();
   private readonly spills = new Set<Promise<void>>();
   private outside: readonly Announcement[] = [];
   private outsideAtMs = Number.NEGATIVE_INFINITY;
@@ -114,7 +140,8 @@ export class RegisterMail implements ReplierMail {
     this.endpoint = context.endpoint;
     this.folders = new MailFolders(context);
     this.noise = new NoiseKeeper(this.folders);
-    this.ranks = new Map(context.peers.ranks.map((rank) => [endpointOfRank(rank), rank]));
+    this.isOfMember = isIncarnation(context.endpoint);
+    this.senders = context.senders;
     this.waiting = new MailWait({
       clock: context.clock,
       wakeup: context.wakeup,
@@ -123,7 +150,7 @@ export class RegisterMail implements ReplierMail {
       hasCalls: () => this.posted.all.some(({ kind }) => kind === 'call'),
       idleMs: () => this.hastened(this.pace.pollMs),
     });
-    context.own.setCallAnnouncer((roomBytes) => this.encodeBells(roomBytes));
+    context.own.setCallAnnouncer((roomBytes) => this.encodeBells(roomBytes), this.endpoint);
   }
 
   /** Whether mail was sent or received recently, so that more is likely. */
@@ -158,6 +185,22 @@ export class RegisterMail implements ReplierMail {
         await this.folders.remove(to, 'call', name);
   }
 
+  /** Moves a member's mail to the next view. Call `pollRegisters` before, for the last answers. */
+  setSenders(senders: Senders): void {
+    this.senders = senders;
+    for (const endpoint of this.peerBells.keys())
+      if (!senders.has(endpoint)) this.peerBells.delete(endpoint);
+    this.waiting.note();
+  }
+
+  /** Announces the answers that were held back. */
+  releaseHeld(): void {
+    if (this.held.size === 0) return;
+    this.held.clear();
+    this.waiting.note();
+    this.context.own.update({});
+  }
+
   /** Whether the registers read so far announce a call to this endpoint. */
   hasIncomingCall(): boolean {
     return this.announced().some(({ kind }) => kind === 'call');
@@ -186,7 +229,9 @@ export class RegisterMail implements ReplierMail {
     if (before !== undefined && kind !== 'refusal') return 'conflict';
     const bytes = Buffer.byteLength(text);
     const isOwn = to === this.endpoint;
-    const fits = this.ranks.has(to) && bytes <= this.context.own.capacity / 2;
+    // A member that has left reads no more mail.
+    if (this.isOfMember && !isOwn && !this.senders.has(to)) return 'posted';
+    const fits = this.senders.has(to) && bytes <= this.context.own.capacity / 2;
     const envelope = fits ? inlineEnvelope(text) : null;
     const mail = { peer: to, kind, name, text, envelope, bytes, hasFile: false, isStuck: false };
     if (envelope === null && !isOwn) {
@@ -195,8 +240,9 @@ export class RegisterMail implements ReplierMail {
       this.checkMayAct();
     } else if (before?.hasFile === true) await this.folders.remove(to, kind, before.name);
     this.posted.add(mail);
+    if (kind !== 'call' && !this.context.mayAct()) this.held.add(mail);
     this.waiting.expect();
-    if (!isOwn && !this.ranks.has(to)) this.outsideChangedAtMs = this.context.clock.now();
+    if (!isOwn && !this.senders.has(to)) this.outsideChangedAtMs = this.context.clock.now();
     // The register is written once at the end of this turn, for all mail posted in it.
     if (!isOwn) this.context.own.update({});
     else {
@@ -211,20 +257,23 @@ export class RegisterMail implements ReplierMail {
     // Keep a newer refusal that has replaced this one under the slot's name.
     if (mail !== undefined && mail.name !== name && name !== stemOf(kind, name)) return;
     if (mail !== undefined) this.posted.delete(mail);
+    if (mail !== undefined) this.held.delete(mail);
     this.ignored.delete(keyOf({ from: to, kind, name }));
     // If no mail waits for space, the next heartbeat removes the bell soon enough.
     if (this.isFrameFull) this.context.own.update({});
-    if (mail === undefined || mail.hasFile) await this.folders.remove(to, kind, name);
+    // Only a rank's mailbox can have the files of an earlier process.
+    if (mail?.hasFile ?? !this.isOfMember) await this.folders.remove(to, kind, name);
   }
 
   announced(): readonly Announcement[] {
-    if (this.isClosed || !this.context.mayAct()) return [];
+    if (this.isStopped) return [];
     this.collectBells();
     const found: Announcement[] = [];
     for (const [from, { bells }] of this.peerBells)
       for (const { kind, name } of bells.values()) found.push({ from, kind, name });
-    for (const { peer, kind, name } of this.posted.all)
-      if (peer === this.endpoint) found.push({ from: peer, kind, name });
+    for (const mail of this.posted.all)
+      if (mail.peer === this.endpoint && !this.held.has(mail))
+        found.push({ from: mail.peer, kind: mail.kind, name: mail.name });
     found.push(...this.outside);
     return found.filter((each) => !this.ignored.has(keyOf(each)));
   }
@@ -241,13 +290,13 @@ export class RegisterMail implements ReplierMail {
   }
 
   answers(): readonly PostedAnswer[] {
-    return this.folders.answers();
+    return this.isOfMember ? [] : this.folders.answers();
   }
 
   async setAside(announcement: Announcement): Promise<void> {
     const key = keyOf(announcement);
     const { from } = announcement;
-    if (from === this.endpoint || this.ranks.has(from)) this.ignored.add(key);
+    if (from === this.endpoint || this.senders.has(from)) this.ignored.add(key);
     this.outside = this.outside.filter((each) => keyOf(each) !== key);
     if (this.inlineText(announcement) !== null) return;
     await this.folders.setAside(announcement, fileOf(announcement.kind, announcement.name));
@@ -257,20 +306,30 @@ export class RegisterMail implements ReplierMail {
     return this.waiting.until(untilMs);
   }
 
-  /** Stops announcing mail and removes this endpoint's files. */
-  async close(): Promise<void> {
+  /**
+   * Stops announcing mail and removes this endpoint's files. With `keepsAnswers`, the answers that a
+   * peer still waits for stay in the register, where it finds them when it sees this master leave.
+   */
+  async close({ keepsAnswers = false } = {}): Promise<void> {
     if (this.isClosed) return;
     this.isClosed = true;
-    const files = this.posted.all.filter(({ hasFile }) => hasFile);
-    this.posted.clear();
-    this.context.own.setCallAnnouncer(null);
+    const ended = this.posted.all.filter(
+      (mail) => !keepsAnswers || mail.kind === 'call' || !this.shouldAnnounce(mail),
+    );
+    const files = ended.filter(({ hasFile }) => hasFile);
+    for (const mail of ended) this.posted.delete(mail);
+    if (!keepsAnswers) this.context.own.setCallAnnouncer(null, this.endpoint);
     await Promise.all(this.spills);
     for (const { peer, kind, name } of files) await this.folders.remove(peer, kind, name);
     await this.noise.settled();
   }
 
+  private get isStopped(): boolean {
+    return this.isClosed || (!this.isOfMember && !this.context.mayAct());
+  }
+
   private checkMayAct(): void {
-    if (this.isClosed || !this.context.mayAct())
+    if (this.isStopped)
       throw new FlockstepError('E_EVICTED', 'this master may no longer make or answer calls');
   }
 
@@ -292,8 +351,9 @@ export class RegisterMail implements ReplierMail {
    * Whether to announce this mail: a call until it is withdrawn, an answer only while its call is
    * announced.
    */
-  private shouldAnnounce({ peer, kind, name }: Posted): boolean {
-    if (!this.ranks.has(peer)) return false;
+  private shouldAnnounce(mail: Posted): boolean {
+    const { peer, kind, name } = mail;
+    if (!this.senders.has(peer) || this.held.has(mail)) return false;
     return kind === 'call' || this.peerBells.get(peer)?.bells.has(`call ${name}`) === true;
   }
 
@@ -308,7 +368,7 @@ export class RegisterMail implements ReplierMail {
 
   /** Writes a file for mail whose envelope does not fit into the frame. */
   private spill(mail: Posted): void {
-    if (mail.isStuck) return;
+    if (mail.isStuck || this.isClosed) return;
     mail.isStuck = true;
     const { peer, kind, name, text } = mail;
     const isPosted = (): boolean => this.posted.to(peer, kind, name) === mail;
@@ -332,13 +392,13 @@ export class RegisterMail implements ReplierMail {
     void running.then(() => this.spills.delete(running));
   }
 
-  private pollRegisters(): void {
+  pollRegisters(): void {
     const { callers } = this.pace;
     const called = new Set(this.posted.all.map(({ peer }) => peer));
-    for (const [endpoint, rank] of this.ranks) {
+    for (const [endpoint, { rank, poll }] of this.senders) {
       if (callers?.includes(rank) === false && !called.has(endpoint)) continue;
       try {
-        this.context.peers.get(rank).poll();
+        poll();
       } catch {
         // The main loop handles unreadable registers.
       }
@@ -349,9 +409,9 @@ export class RegisterMail implements ReplierMail {
   /** Collects the bells from the newest frames, including frames that other code has read. */
   private collectBells(): void {
     let hasChanged = false;
-    for (const [endpoint, rank] of this.ranks)
-      if (this.updateBells(endpoint, this.context.peers.frame(rank))) hasChanged = true;
-    this.listOutsideIfDue(this.context.clock.now());
+    for (const [endpoint, { frame }] of this.senders)
+      if (this.updateBells(endpoint, frame())) hasChanged = true;
+    if (!this.isOfMember) this.listOutsideIfDue(this.context.clock.now());
     if (!hasChanged) return;
     this.waiting.note();
     this.forgetIgnored();
@@ -399,10 +459,13 @@ export class RegisterMail implements ReplierMail {
     try {
       this.isFound ||= this.folders.exist();
       if (!this.isFound) return;
-      const isOutside = (from: string): boolean => from !== this.endpoint && !this.ranks.has(from);
+      const isOutside = (from: string): boolean =>
+        from !== this.endpoint && !this.senders.has(from) && !isIncarnation(from);
       const { mail, noise, repliers } = this.folders.list(isOutside);
       this.noise.take(noise);
-      this.isFoundBeyondRoot = repliers.some((replier) => replier !== endpointOfRank(0));
+      this.isFoundBeyondRoot = repliers.some(
+        (replier) => replier !== endpointOfRank(0) && !isIncarnation(replier),
+      );
       if (!areSame(mail.map(keyOf), this.outside.map(keyOf))) {
         this.outsideChangedAtMs = now;
         this.waiting.note();

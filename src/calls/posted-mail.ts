@@ -35,8 +35,4 @@ export class PostedMail {
   delete({ peer, kind, name }: Posted): void {
     this.byKey.delete(keyOf(peer, kind, name));
   }
-
-  clear(): void {
-    this.byKey.clear();
-  }
 }

@@ -67,6 +67,10 @@ export interface ReplierContext {
   readonly log: Log;
   readonly key: ClusterKey;
   readonly procedures: readonly Procedure[];
+  /** While true, the replier takes no call. Default: never. */
+  readonly isPaused?: () => boolean;
+  /** Whether a requester is known to be alive, so that its lease does not expire. Default: none is. */
+  readonly isAlive?: (endpoint: string) => boolean;
   readonly settings?: Partial<ReplierSettings>;
   readonly onPoint?: (point: ReplierPoint) => void;
 }

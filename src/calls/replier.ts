@@ -39,6 +39,8 @@ const REOPEN_MS_MIN = 100;
 const REOPEN_MS_MAX = 5_000;
 /** The longest interval between checks for expired leases. */
 const EXPIRY_MS_MAX = 1_000;
+/** The interval at which a paused replier checks whether it may go on. */
+const PAUSED_MS = 50;
 
 /** File errors that may clear up, by themselves or when space is freed. */
 const isTransient = (error: unknown): boolean =>
@@ -123,6 +125,7 @@ export class Replier {
     const { generation } = this;
     const nowMs = this.context.clock.now();
     if (generation === null || this.stopping.signal.aborted) return nowMs + EXPIRY_MS_MAX;
+    if (this.context.isPaused?.() === true) return nowMs + PAUSED_MS;
     if (nowMs >= this.expiryAtMs) this.expire(generation, nowMs);
     let pollAtMs = Infinity;
     try {
@@ -181,7 +184,8 @@ export class Replier {
   }
 
   /**
-   * The current generation, or null if there is none. It is for diagnostics and tests, and must not
+   * The current generation, or null if there is none. It is for diagnostics, tests and reading the
+   * state of procedures, and must not
    * be modified.
    */
   get current(): Generation | null {
@@ -369,6 +373,9 @@ export class Replier {
 
   private expire(generation: Generation, nowMs: number): void {
     const { leaseMs, graceMs } = this.settings;
+    for (const { clientId, principal } of generation.state.table.clients.values())
+      if (this.context.isAlive?.(principal.id) === true)
+        generation.state.leases.set(clientId, nowMs);
     const { changes, gone } = expire(generation.state, nowMs);
     this.expiryAtMs = nowMs + EXPIRY_MS_MAX;
     for (const renewedAtMs of generation.state.leases.values()) {

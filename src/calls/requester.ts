@@ -168,8 +168,9 @@ export class Requester {
     });
   }
 
-  /** Reports that the peer has left for good. Outstanding calls end `unknown`. */
+  /** Reports that the peer has left for good. Calls that it has not answered end `unknown`. */
   peerGone(text: string): void {
+    this.takeMail();
     this.dispatch({ kind: 'peer-gone', text });
   }
 

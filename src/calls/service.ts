@@ -22,15 +22,23 @@ import type { CallPorts } from '../ports/master.ts';
 import type { Peers } from '../members/peers.ts';
 import type { OwnRegister } from '../members/register.ts';
 import { Journal } from './journal.ts';
-import { endpointOfRank, RegisterMail, rankOfEndpoint, type MailPace } from './mail.ts';
+import {
+  endpointOfRank,
+  RegisterMail,
+  rankOfEndpoint,
+  sendersByRank,
+  type MailPace,
+} from './mail.ts';
 import { registryOf, PROCEDURE_NAME } from './procedures.ts';
 import { Replier } from './replier.ts';
+import { REPLIER_SETTINGS } from './replier-options.ts';
 import { Requester, type RequesterOutbox } from './requester.ts';
 import { isEndpoint } from './folders.ts';
 import { hasEnded } from '../members/rules/register.ts';
 
 /** How long a leaving master waits for its last answers to be received. */
-const DELIVERY_MS = 1_000;
+export const DELIVERY_MS = 1_000;
+const TOO_BIG = `a reply may have ${REPLIER_SETTINGS.replyBytesMax / 1024} KiB`;
 /** An outbox is compacted above this size. */
 const OUTBOX_BYTES_MAX = 1024 * 1024;
 
@@ -67,26 +75,29 @@ export interface ResumedCallTold {
   readonly args: object;
 }
 
+/** The option `outbox` of `CallsControl`. */
 export interface CallOutboxControl {
   /** Receives the outcome of a call that an earlier process of this rank had sent. */
   readonly onResumed?: (call: ResumedCallTold, result: CallResult) => void;
 }
 
+/** The options of one call. */
 export interface CallOptions {
   /** Aborting ends the call at once: `refused` if it was not yet sent, otherwise `unknown`. */
   readonly signal?: AbortSignal | undefined;
   /**
    * A timeout in milliseconds, after which the call ends as if aborted. Default: it waits until the
-   * view ends.
+   * called master is gone, and under `runMaster` at most until the view ends.
    */
   readonly deadlineMs?: number | undefined;
   /** Declares the call safe to execute twice, so that it is resent after its session is lost. */
   readonly guarded?: boolean;
 }
 
-export type CallResult =
+/** How a call has ended. `Result` is what its procedure returns. */
+export type CallResult<Result = object> =
   /** The procedure was executed exactly once, and succeeded. */
-  | { readonly kind: 'replied'; readonly ok: true; readonly result: object }
+  | { readonly kind: 'replied'; readonly ok: true; readonly result: Result }
   /** The replier processed the call, and it failed. docs/reference/calls.md lists the values of `status`. */
   | {
       readonly kind: 'replied';
@@ -151,7 +162,8 @@ export const resultOf = (outcome: CallOutcome): CallResult => {
   const step = outcome.body.results[0];
   if (step === undefined)
     return { kind: 'unknown', text: 'a reply without any result', known: null };
-  const { status, result, text } = step;
+  const { status, result } = step;
+  const text = status === STATUS.REP_TOO_BIG ? TOO_BIG : step.text;
   return status === STATUS.OK
     ? { kind: 'replied', ok: true, result: result ?? {} }
     : { kind: 'replied', ok: false, status: statusName(status), text, result };
@@ -174,7 +186,12 @@ export class CallService implements Calls {
     this.context = context;
     this.endpoint = endpointOfRank(context.rank);
     this.procedures = registryOf(context.procedures);
-    this.mail = new RegisterMail({ ...context.ports, ...context, endpoint: this.endpoint });
+    this.mail = new RegisterMail({
+      ...context.ports,
+      ...context,
+      endpoint: this.endpoint,
+      senders: sendersByRank(context.peers),
+    });
   }
 
   /** Whether mail was sent or received recently. */
@@ -214,7 +231,8 @@ export class CallService implements Calls {
       return { kind: 'refused', status: 'CLOSED', text: 'this master has left its view' };
     try {
       const steps = [{ step: procedure, arguments: args }];
-      return resultOf(await this.requester(to).call(steps, options));
+      // The replier caches every reply that fits its slot. With `cacheThis` it would refuse the others.
+      return resultOf(await this.requester(to).call(steps, { cacheThis: false, ...options }));
     } catch (error) {
       return { kind: 'refused', status: 'OUTBOX', text: messageOf(error) };
     }

@@ -2,7 +2,8 @@
  * Plans the removal of the files that masters and their workers leave outside stages [P-141].
  * Their fence is a later view: it drops a master for good, and ends the use of earlier locks.
  *
- * Mail and nonce files go only with their epoch, because a run that begins may use them at once.
+ * The mail of ranks and nonce files go only with their epoch, because a run that begins may use them at
+ * once.
  */
 import { incarnationsIn } from '../job/liveness.ts';
 import { hasEnded } from '../members/rules/register.ts';
@@ -54,7 +55,18 @@ const planMasters = (plan: Plan, found: Survey, latest: Latest): void => {
   };
   // Only earlier releases name a payload by its digest alone.
   const isOld = (name: string): boolean => found.live.length === 0 && stemOf(name).length === 64;
-  removeIn(layout.payloads, (name) => former.has(stemOf(name)) || isOld(name));
+  // A live member may yet read what one that has left had sent, or ask how it has ended.
+  const isOver = (id: string): boolean =>
+    found.live.length === 0 &&
+    (former.has(id) || latest.members.some(({ incarnation }) => incarnation === id));
+  removeIn(layout.payloads, (name) =>
+    name.endsWith('.json') ? former.has(stemOf(name)) || isOld(name) : isOver(stemOf(name)),
+  );
+  if (found.job !== null) {
+    const calls = layout.calls(found.job.view.epoch);
+    for (const id of directory.listFresh(calls) ?? [])
+      if (isOver(id)) plan.remove(`${calls}/${id}`);
+  }
   // The register goes last, because a later collection may judge the other files by it.
   removeIn(layout.registers, (name) => name.endsWith('.d') && former.has(stemOf(name)));
   for (const run of directory.listFresh(layout.rosters) ?? []) {

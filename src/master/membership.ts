@@ -3,6 +3,7 @@ import type { MasterOptions } from './options.ts';
 import type { MasterPorts } from '../ports/master.ts';
 import type { MemberControl, ViewMembership } from '../members/membership.ts';
 import type { CallsControl } from '../calls/index.ts';
+import type { MemberHooks } from './member-link.ts';
 import type { RequestFollower } from '../steering/follower.ts';
 
 export interface Membership extends ViewMembership {
@@ -19,6 +20,8 @@ export interface MasterControl extends MemberControl {
    * The embedding program's procedures and call options. The built-in procedures are always served.
    */
   readonly calls?: CallsControl;
+  /** @internal Connects an agent, whose calls outlive views. */
+  readonly member?: MemberHooks;
   /**
    * Asked just before this master would found a view. If false, it ends as if asked to stop, so a
    * master that arrives at the end of a run does not begin another. If it throws, the master ends

@@ -7,6 +7,8 @@
  */
 import { invariant } from '../records/assert.ts';
 import { FlockstepError, boundedText, isFlockstepError, messageOf } from '../records/errors.ts';
+import type { LedgerCounts } from '../records/items/item.ts';
+import { countsOf } from '../ledger/rules/summary.ts';
 import { shareOf } from '../records/items/input-share.ts';
 import type { PayloadStatistics } from '../records/generated/payload-statistics.ts';
 import type { Frame, View } from '../records/record-kinds.ts';
@@ -32,6 +34,9 @@ import { ViewRun } from './view-run.ts';
 
 /** Time allowed beyond the shutdown grace, within which the pool normally stops by itself. */
 const KILL_MARGIN_MS = 5_000;
+
+/** Leaves time for the wait of a leaving member until its last answers are read. */
+const MEMBER_CALLS_CLOSE_MS = 2_000;
 
 const hostsOf = ({ members }: View): number => new Set(members.map(({ host }) => host)).size;
 
@@ -92,6 +97,8 @@ export class Session {
     const next = await nextMembership(membership, view, lifecycle.job.hasImported);
     this.membership = next;
     lifecycle.steering.enterView(next);
+    next.control.member?.onView(view);
+    lifecycle.memberCalls?.enter(view, next.peers);
     lifecycle.dispatch({ kind: 'entered' });
     this.viewRun = new ViewRun(next, lifecycle, viewRun);
     const nameOf = (incarnation: string): string => {
@@ -140,6 +147,7 @@ export class Session {
     const { lifecycle, viewRun } = this;
     const { own, rank } = this.membership;
     lifecycle.dispatch({ kind: 'finished' });
+    await this.endMemberCalls({ isOrderly: true });
     // A master that leaves alone exits its main loop by an exception, so calls and work are still
     // open.
     if (alone) await Promise.all([viewRun.endCalls(), this.stopWork()]);
@@ -157,6 +165,7 @@ export class Session {
     );
     this.statistics = alone ? [ownStatistics] : await viewRun.exchangeStatistics(ownStatistics);
     await explorer?.refresh();
+    const final = this.proof === null && failures === null ? await this.countsIfOver() : null;
     await lifecycle.job.ledger?.stop();
     if (!clean)
       throw new FlockstepError(
@@ -172,6 +181,11 @@ export class Session {
       this.isIncomplete && open === 0
         ? 'before all inputs were listed'
         : `with ${this.isIncomplete ? 'at least ' : ''}${plural(open, 'item')} left`;
+    if (final !== null) {
+      const { items, failed } = final;
+      const counted = { ...summary, items, done: items - failed, failed };
+      return { exitCode: failed > 0 ? 1 : 0, error: null, rank, summary: counted };
+    }
     if (this.proof === null) {
       const timeUp = timeLimitReason(this.membership.control);
       const cause = timeUp === '' ? 'on request' : `in time (${timeUp})`;
@@ -190,6 +204,26 @@ export class Session {
       rank,
       summary,
     };
+  }
+
+  private endMemberCalls(how: { isOrderly: boolean }): Promise<void> {
+    const close = async (): Promise<void> => this.lifecycle.memberCalls?.close(how);
+    return shutdownStep(this.membership.ports, 'ending the calls', close, MEMBER_CALLS_CLOSE_MS);
+  }
+
+  /**
+   * The job's counts if a program has left of its own accord and no item is open, so that there is
+   * nothing to resume. Root's totals lag behind, so this reads all shards.
+   */
+  private async countsIfOver(): Promise<LedgerCounts | null> {
+    const { member } = this.membership.control;
+    const { ledger, work, isReady, isListing, hasImported } = this.lifecycle.job;
+    if (member === undefined || ledger === null || work === null || !isReady) return null;
+    const mayLackInputs = !hasImported || work.imports.isOpen || work.imports.awaitsOthers;
+    if ((isListing && mayLackInputs) || !(await member.hasLeft())) return null;
+    await ledger.refresh();
+    const counts = countsOf(ledger.inputs.states);
+    return counts.pending + counts.leased === 0 ? counts : null;
   }
 
   private stopWork(): Promise<void> {
@@ -236,7 +270,7 @@ export class Session {
     own.flush();
     // From here on nothing is published: the ledger refuses requests and the commands are killed.
     lifecycle.job.ledger?.abandon(error);
-    const calls = this.viewRun.endCalls();
+    const calls = Promise.all([this.viewRun.endCalls(), this.endMemberCalls({ isOrderly: false })]);
     lifecycle.job.pool?.killAll();
     // A generation in flight ends by its deadline, or as soon as a peer reports a failure, so all
     // masters count the same generations. A result that is being published completes now or never.

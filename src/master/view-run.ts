@@ -325,10 +325,11 @@ export class ViewRun implements ProvedView {
       monitor,
       bell: this.bell,
       change,
-      hasCalls: () => this.calls?.isActive === true,
+      hasCalls: () => this.calls?.isActive === true || lifecycle.memberCalls?.isActive === true,
       hasMailboxes: () => this.calls?.hasMailboxes === true,
       onTurn: () => {
         this.calls?.poll();
+        lifecycle.memberCalls?.poll();
         lifecycle.steering.followItems();
         if (lifecycle.state.stage !== 'working') return;
         this.sweep?.poll();

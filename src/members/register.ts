@@ -85,7 +85,8 @@ export class OwnRegister {
   private sequence = 0;
   private flushScheduled = false;
   private closed = false;
-  private announcer: CallAnnouncer | null = null;
+  /** By the endpoint whose mail each announces. */
+  private readonly announcers = new Map<string, CallAnnouncer>();
   private silenceListener: SilenceListener | null = null;
   private readonly line: Buffer;
   private readonly clock: Pick<Clock, 'now'>;
@@ -201,8 +202,25 @@ export class OwnRegister {
    * Call announcements are chosen at each write for the space that remains, so they never displace
    * other fields of the frame [P-240].
    */
-  setCallAnnouncer(announcer: CallAnnouncer | null): void {
-    this.announcer = announcer;
+  setCallAnnouncer(announcer: CallAnnouncer | null, endpoint = ''): void {
+    if (announcer === null) this.announcers.delete(endpoint);
+    else this.announcers.set(endpoint, announcer);
+  }
+
+  /**
+   * An endpoint takes at most half of the space that is left, unless it is the last. A member's id
+   * comes after its rank in this order, because it has most of the mail.
+   */
+  private announceCalls(roomBytes: number): string {
+    const announcers = [...this.announcers].toSorted(([a], [b]) => (a < b ? 1 : -1));
+    const lists: string[] = [];
+    let leftBytes = roomBytes;
+    for (const [index, [, announce]] of announcers.entries()) {
+      const list = announce(index + 1 < announcers.length ? leftBytes >> 1 : leftBytes);
+      leftBytes -= Buffer.byteLength(list);
+      if (list !== '') lists.push(list.slice(1, -1));
+    }
+    return lists.length === 0 ? '' : `[${lists.join(',')}]`;
   }
 
   /**
@@ -318,7 +336,7 @@ export class OwnRegister {
     const shown = state.work?.shown;
     const shownBytes = shown === undefined ? 0 : Buffer.byteLength(JSON.stringify(shown));
     const takenBytes = Buffer.byteLength(text) - shownBytes;
-    const calls = this.announcer?.(this.capacity - takenBytes - SEAL_BYTES_MAX) ?? '';
+    const calls = this.announceCalls(this.capacity - takenBytes - SEAL_BYTES_MAX);
     const withCalls = calls === '' ? text : withCallsText(text, sequence, calls);
     return encodeText(withCalls, this.capacity, this.line);
   }

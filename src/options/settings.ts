@@ -292,6 +292,13 @@ const forwardedFlags = ({ flags, typed }: Parsed): JobFlags =>
     [...typed].filter((name) => FLAGS[name].notForwarded !== true),
   );
 
+/** An agent that neither its options nor a launcher place joins whoever is there. */
+export const withJoinByDefault = (parsed: Parsed, launched: Launched): Parsed => {
+  const { values } = parsed;
+  const isPlaced = launched.kind !== 'none' || (values.size ?? values.rank) !== undefined;
+  return isPlaced ? parsed : { ...parsed, values: { ...values, join: true } };
+};
+
 export const settingsOf = (parsed: Parsed, launched: Launched, host: HostFacts): Settings => {
   const { values, command } = parsed;
   const isRun = command.name === 'run' || command.name === 'explore';

@@ -1,5 +1,5 @@
 /** Runs the members of a test cluster in this process, with real files, locks and time. */
-import { mkdir, readFile, writeFile } from 'node:fs/promises';
+import { mkdir, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { FlockstepError } from '../records/errors.ts';
 import { RealClock } from '../process/clock.ts';
@@ -14,6 +14,7 @@ import {
   type TestCluster,
   type TestMember,
 } from './members.ts';
+import { memberFiles } from '../fs/member-files.ts';
 import { writeWithParents } from '../fs/user-files.ts';
 
 const ENDING_MS_MAX = 60_000;
@@ -44,7 +45,7 @@ export const startInDirectory = async (
     const master = optionsOf(options, rank);
     const host: MemberHost = {
       clock,
-      files: { read: readFile, write: writeFile },
+      files: memberFiles,
       writeFile: writeWithParents,
       toAgent: (action) => void setImmediate(action),
       toMember: (action) => void setImmediate(action),

@@ -8,8 +8,13 @@ const NEWLINE = 10;
  */
 const LINE_BYTES_MAX = 40 * 1024 * 1024;
 
-/** `line` is null if it exceeded the limit. `bytes` is its length without the newline. */
-type OnLine = (line: string | null, bytes: number) => void;
+const HEAD_BYTES = 256;
+
+/**
+ * `line` is null if it exceeded the limit, and `head` is then its beginning. `bytes` is its length
+ * without the newline.
+ */
+type OnLine = (line: string | null, bytes: number, head?: string) => void;
 
 /** Reports each line once its newline has arrived. Never buffers more than `bytesMax` bytes. */
 export class LineSplitter {
@@ -46,16 +51,18 @@ export class LineSplitter {
 
   #keep(part: Uint8Array): void {
     this.#pendingBytes += part.length;
-    if (this.#pendingBytes > this.#bytesMax) this.#parts = [];
-    else this.#parts.push(part);
+    this.#parts.push(part);
+    if (this.#pendingBytes > this.#bytesMax)
+      this.#parts = [Buffer.concat(this.#parts, Math.min(HEAD_BYTES, this.#bytesMax))];
   }
 
   #report(): void {
     const bytes = this.#pendingBytes;
-    const line = bytes > this.#bytesMax ? null : Buffer.concat(this.#parts).toString('utf8');
+    const text = Buffer.concat(this.#parts).toString('utf8');
     this.#parts = [];
     this.#pendingBytes = 0;
-    this.#onLine(line, bytes);
+    if (bytes > this.#bytesMax) this.#onLine(null, bytes, text);
+    else this.#onLine(text, bytes);
   }
 }
 

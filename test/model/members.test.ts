@@ -134,21 +134,20 @@ test('exchanges give everybody the same, in rank order, whatever the sizes', () 
         payloads.map((text) => [text.length, text[0]]),
         [0, 1, 2, 3, 4].map((rank) => [40_000, `${rank}`]),
       );
-    const [first] = cluster.members;
-    await assert.rejects(async () => first?.exchange('x'.repeat(60_000)), code('E_BUDGET'));
   }));
 
 test('an exchange that cannot complete fails by name: deadline, another kind, cancelled', () =>
   withCluster({ masters: 2 }, async ({ members: [first, second] }) => {
     assert.ok(first !== undefined && second !== undefined);
     await assert.rejects(first.barrier({ deadlineMs: 500 }), code('E_EXCHANGE', 'deadline'));
-    // It was counted: the other one completes it.
-    await second.barrier();
+    await assert.rejects(second.barrier(), code('E_EXCHANGE', 'broken'));
+    await Promise.all([first.recover(), second.recover()]);
     await Promise.all(
       [second.barrier(), first.exchange(1)].map((exchange) =>
         assert.rejects(exchange, code('E_EXCHANGE', 'mismatch')),
       ),
     );
+    await Promise.all([first.recover(), second.recover()]);
     const reason = new Error('enough');
     const abort = new AbortController();
     const aborted = first.barrier({ signal: abort.signal });
@@ -223,7 +222,7 @@ test('a member that is killed is dropped: what waited for it fails by name, its 
       const item = await again;
       assert.deepEqual([item?.id, item?.token], [held.id, held.token + 1]);
       assert.deepEqual([first.size, first.view, second.view], [2, 2, 2]);
-      await assert.rejects(old.send(1, 0, 0), code('E_EXCHANGE', 'view'));
+      await assert.rejects(old.send(2, 0, 0), code('E_EXCHANGE', 'view'));
       const sums = await Promise.all(
         [first, second].map((member) => member.allreduce(1, (a, b) => a + b)),
       );
@@ -247,9 +246,10 @@ test('members join and leave; a pause shorter than the TTL is nothing', () =>
     const item = await second.claim();
     const left = second.leave();
     assert.equal(await item?.complete(), 'published');
-    assert.equal((await left).exitCode, 75);
+    assert.equal((await left).exitCode, 0);
     assert.equal(await second.claim(), null);
     while (first.size > 1) await cluster.sleep(100);
+    await assert.rejects(first.barrier(), code('E_EXCHANGE', 'view'));
     await first.barrier();
     first.hold(false);
     assert.equal((await first.ended).exitCode, 0);
@@ -326,11 +326,11 @@ test('an inbox is bounded: who sends to a full one waits until there is room', (
     assert.ok(first !== undefined && second !== undefined);
     const from = first.communicator();
     const to = second.communicator();
-    // 8 MiB of inbox hold 204 of these.
-    const data = 'x'.repeat(40_000);
+    // 8 MiB of inbox hold 278 of these.
+    const data = 'x'.repeat(30_000);
     let sent = 0;
     const sending = (async () => {
-      for (let index = 0; index < 210; index += 1) {
+      for (let index = 0; index < 290; index += 1) {
         await from.send(1, 0, { index, data });
         sent += 1;
       }
@@ -340,9 +340,9 @@ test('an inbox is bounded: who sends to a full one waits until there is room', (
       before = sent;
       await sleep(3_000);
     }
-    assert.ok(sent > 190 && sent < 210, `${sent}`);
+    assert.ok(sent > 270 && sent < 290, `${sent}`);
     await assert.rejects(from.send(1, 0, 'more', { deadlineMs: 3_000 }), code('E_EXCHANGE'));
-    for (let index = 0; index < 210; index += 1) {
+    for (let index = 0; index < 290; index += 1) {
       const message = await to.receive({ from: 0 });
       assert.equal((message.data as { index: number }).index, index);
     }

@@ -1,6 +1,6 @@
 /** Members of a made-up view, each with its register and mail, on whatever ports a test has. */
 import { randomBytes } from 'node:crypto';
-import { RegisterMail } from '../../src/calls/mail.ts';
+import { RegisterMail, sendersByRank } from '../../src/calls/mail.ts';
 import { PeerRegister, Peers } from '../../src/members/peers.ts';
 import { OwnRegister } from '../../src/members/register.ts';
 import { type FrameState, newFrameState } from '../../src/members/rules/register.ts';
@@ -70,7 +70,7 @@ export const openMember = async (
     endpoint: `rank-${rank}`,
     directory,
     own,
-    peers,
+    senders: sendersByRank(peers),
     clock,
     wakeup,
     log: silentLog,

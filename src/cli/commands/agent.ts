@@ -24,7 +24,7 @@ import { placementOf } from '../../site/launcher.ts';
 import { Notes } from '../../run/notes.ts';
 import { DATA, errorLine, printJson, printMessage, printWarning } from '../../terminal/output.ts';
 import type { Parsed } from '../../options/parse.ts';
-import { settingsOf, type Settings } from '../../options/settings.ts';
+import { settingsOf, withJoinByDefault, type Settings } from '../../options/settings.ts';
 import { guardEventLoop, silenceMsOf } from '../../run/guard.ts';
 import { stopRequests } from '../../terminal/stop-requests.ts';
 import { LineSplitter } from '../../words/lines.ts';
@@ -103,7 +103,10 @@ class Program {
 /** Feeds input lines to the agent, with backpressure. */
 const readLines = (agent: Agent, output: Output, program: Program, gone: () => void): void => {
   const { stdin } = process;
-  const lines = new LineSplitter((line) => agent.receive(line), AGENT_LINE_BYTES_MAX);
+  const lines = new LineSplitter(
+    (line, _bytes, head) => agent.receive(line, head),
+    AGENT_LINE_BYTES_MAX,
+  );
   const resume = (): void => {
     if (agent.hasRoom && !output.isBehind) stdin.resume();
   };
@@ -140,7 +143,8 @@ const openAndRun =
   };
 
 export const agent = async (parsed: Parsed): Promise<number> => {
-  const settings = settingsOf(parsed, placementOf(process.env), {
+  const launched = placementOf(process.env);
+  const settings = settingsOf(withJoinByDefault(parsed, launched), launched, {
     directory: workingDirectory(),
     processors: availableParallelism(),
     randomRun: randomBytes(8).toString('hex'),

@@ -1,0 +1,242 @@
+/**
+ * Point-to-point messages. The sender calls `flockstep.message`, which puts the message into the
+ * receiver's inbox. `receive` selects from it by sender and tag.
+ *
+ * Messages from one sender to one receiver arrive in order, each at most once. They are kept by the
+ * sender's id, so they stay when anybody joins or leaves, the sender included. The inbox is bounded,
+ * and a sender waits while it is full.
+ */
+import type { Procedure } from '../../calls/index.ts';
+import { deferred, SerialQueue, type Deferred } from '../../ports/queues.ts';
+import { messageOf } from '../../records/errors.ts';
+import {
+  isGroupMessage,
+  whyGroupMessage,
+  type GroupMessage,
+} from '../../records/generated/group-message.ts';
+import type { AgentMessageOf, AgentRequestOf } from '../messages.ts';
+import { Condition, groupFailure, type Wait } from '../wait.ts';
+import { callMember, procedureOf, type GroupContext } from './context.ts';
+import type { FinishedMembers } from './finished-members.ts';
+import type { Roster } from './rosters.ts';
+import { carriedBytes, type Carried } from './value-store.ts';
+
+const MESSAGE = 'flockstep.message';
+export const INBOX_MESSAGES_MAX = 1024;
+/** The files of large values do not count. */
+const INBOX_BYTES_MAX = 8 * 1024 * 1024;
+/** A full inbox holds a call for at most this long, so that a sender that has given up frees its slot. */
+const HELD_MS_MAX = 1_000;
+
+interface Stored {
+  readonly sender: string;
+  /** The sender's rank when the message arrived. */
+  readonly rank: number;
+  readonly tag: number;
+  readonly value: Carried;
+}
+
+interface Filter {
+  /** The ranks that the program means. */
+  readonly roster: Roster;
+  readonly from: number | string | undefined;
+  readonly tag: number | undefined;
+}
+
+export class Inbox {
+  readonly procedure: Procedure;
+  private readonly context: GroupContext;
+  private readonly finished: FinishedMembers;
+  private readonly stored: Stored[] = [];
+  private storedBytes = 0;
+  private readonly receivers = new Map<Filter, Deferred<Stored>>();
+  private readonly roomMade = new Condition();
+  /** The highest sequence number received from each member. */
+  private readonly lastReceived = new Map<string, number>();
+  private lastSent = 0;
+  /** Serializes the sends to each member, which keeps their order. */
+  private readonly sends = new SerialQueue();
+
+  constructor(context: GroupContext, finished: FinishedMembers) {
+    this.context = context;
+    this.finished = finished;
+    this.procedure = procedureOf(
+      MESSAGE,
+      [isGroupMessage, whyGroupMessage],
+      async (message, { from }) => ({ isAccepted: await this.accept(message, from) }),
+    );
+  }
+
+  onView(): void {
+    const { rosters } = this.context;
+    for (const id of this.lastReceived.keys()) if (!rosters.has(id)) this.lastReceived.delete(id);
+    for (const filter of this.receivers.keys()) void this.failIfHopeless(filter);
+  }
+
+  /** Resolves when the message is in the receiver's inbox. */
+  async send(request: AgentRequestOf<'send'>, wait: Wait): Promise<void> {
+    const { rosters, store } = this.context;
+    const { to, tag, view } = request;
+    const given = { json: request.data, packed: request.packed };
+    const what = `message to ${to}`;
+    const known = view === undefined ? rosters.told() : rosters.at(view);
+    let id: string;
+    try {
+      id = rosters.recipient(what, to, { view });
+    } catch (error) {
+      store.discard([given]);
+      // The member may have left before, or may be yet to join.
+      throw view === undefined ? groupFailure('view', messageOf(error)) : error;
+    }
+    const deliver = async (): Promise<void> => {
+      const value = await store.carry(given);
+      // The number is used up even if the outcome stays unknown, so that the receiver drops a
+      // delayed message which a later one has overtaken.
+      this.lastSent += 1;
+      const args: GroupMessage = { sequence: this.lastSent, tag, value };
+      while (!wait.signal.aborted && rosters.has(id)) {
+        const call = { procedure: MESSAGE, args, signal: wait.signal };
+        const result = await callMember(this.context, id, call);
+        if (result === null && rosters.has(id)) wait.signal.throwIfAborted();
+        if (result !== null && 'isAccepted' in result && result.isAccepted === true) return;
+      }
+      void store.release(value);
+      wait.signal.throwIfAborted();
+      throw rosters.viewFailure(what, known);
+    };
+    await wait.within(this.sends.run(deliver, id));
+  }
+
+  async receive(
+    request: AgentRequestOf<'receive'>,
+    wait: Wait,
+  ): Promise<AgentMessageOf<'received'>> {
+    const { store } = this.context;
+    const filter = this.filterOf(request);
+    const message = this.take(filter) ?? (await this.awaitMessage(filter, wait));
+    const { sender, tag, value } = message;
+    try {
+      const { json, packed } = await store.deliver(value);
+      const { fields, isRead } = store.receiptFor([{ json, packed }]);
+      void isRead.then(() => store.release(value));
+      const head = { id: request.id, from: this.rankOf(message, filter) ?? -1, sender, tag };
+      const data = json as AgentMessageOf<'received'>['data'];
+      return { type: 'received', ...head, data, ...(packed && { packed }), ...fields };
+    } catch (error) {
+      void store.release(value);
+      throw error;
+    }
+  }
+
+  probe(request: AgentRequestOf<'probe'>): AgentMessageOf<'probed'>['message'] {
+    const filter = this.filterOf(request);
+    const found = this.stored.find((message) => this.matches(filter, message));
+    if (found === undefined) return null;
+    const { tag, value } = found;
+    const bytes =
+      'file' in value
+        ? value.bytes
+        : 'text' in value
+          ? Buffer.byteLength(value.text)
+          : Buffer.byteLength(value.base64, 'base64');
+    return { from: this.rankOf(found, filter) ?? -1, tag, bytes };
+  }
+
+  /** Removes the files of the messages that the program has not received. */
+  async discardAll(): Promise<void> {
+    await Promise.all(this.stored.map(({ value }) => this.context.store.release(value)));
+  }
+
+  private filterOf({ view, from, tag }: AgentRequestOf<'receive' | 'probe'>): Filter {
+    const { rosters } = this.context;
+    return { roster: view === undefined ? rosters.told() : rosters.at(view), from, tag };
+  }
+
+  /**
+   * Null for a member that has joined since the roster. One that had left before it keeps its last
+   * rank if the roster has no such rank, and is otherwise -1.
+   */
+  private rankOf({ sender, rank }: Stored, { roster }: Filter): number | null {
+    const known = roster.ids.indexOf(sender);
+    if (known >= 0) return known;
+    if (this.context.rosters.has(sender)) return null;
+    return rank >= roster.ids.length ? rank : -1;
+  }
+
+  private matches(filter: Filter, message: Stored): boolean {
+    const { from, tag = message.tag } = filter;
+    if (tag !== message.tag) return false;
+    if (typeof from === 'string') return from === message.sender;
+    const rank = this.rankOf(message, filter);
+    return rank !== null && (from ?? rank) === rank;
+  }
+
+  private take(filter: Filter): Stored | undefined {
+    const index = this.stored.findIndex((message) => this.matches(filter, message));
+    const [message] = index < 0 ? [] : this.stored.splice(index, 1);
+    if (message === undefined) return undefined;
+    this.storedBytes -= carriedBytes(message.value);
+    this.roomMade.notifyAll();
+    return message;
+  }
+
+  private async awaitMessage(filter: Filter, wait: Wait): Promise<Stored> {
+    wait.signal.throwIfAborted();
+    const arrival = deferred<Stored>();
+    const giveUp = (): void => {
+      if (this.receivers.delete(filter)) arrival.reject(wait.signal.reason);
+    };
+    wait.signal.addEventListener('abort', giveUp, { once: true });
+    this.receivers.set(filter, arrival);
+    this.roomMade.notifyAll();
+    void this.failIfHopeless(filter);
+    return arrival.promise;
+  }
+
+  /**
+   * A receive from one member fails only when that member is gone. A receive from anybody fails when the
+   * members change, except for those that have finished while others remain.
+   */
+  private async failIfHopeless(filter: Filter): Promise<void> {
+    const { rosters } = this.context;
+    const { roster, from } = filter;
+    const sender = typeof from === 'number' ? roster.ids[from] : from;
+    if (sender === undefined ? roster === rosters.current : rosters.has(sender)) return;
+    const { ids } = rosters.current;
+    let remedy = '';
+    if (from === undefined && ids.length > 1 && ids.every((id) => roster.ids.includes(id))) {
+      if (await this.finished.includeAll(roster.ids.filter((id) => !ids.includes(id)))) return;
+      remedy = 'a receive from anybody goes on only if the members that end call leave()';
+    }
+    this.receivers.get(filter)?.reject(rosters.viewFailure('receive', roster, remedy));
+    this.receivers.delete(filter);
+  }
+
+  private async accept({ sequence, tag, value }: GroupMessage, sender: string): Promise<boolean> {
+    const { clock, rosters } = this.context;
+    const message = { sender, rank: rosters.current.ids.indexOf(sender), tag, value };
+    if (this.tryAccept(message, sequence)) return true;
+    await this.roomMade.waitUpTo(clock, HELD_MS_MAX);
+    return this.tryAccept(message, sequence);
+  }
+
+  /** False if the inbox is full and no receive waits for this message. */
+  private tryAccept(message: Stored, sequence: number): boolean {
+    if (sequence <= (this.lastReceived.get(message.sender) ?? 0)) return true;
+    const bytes = carriedBytes(message.value);
+    const receiver = [...this.receivers].find(([filter]) => this.matches(filter, message));
+    if (receiver !== undefined) {
+      const [filter, arrival] = receiver;
+      this.receivers.delete(filter);
+      arrival.resolve(message);
+    } else if (
+      this.stored.length < INBOX_MESSAGES_MAX &&
+      this.storedBytes + bytes <= INBOX_BYTES_MAX
+    ) {
+      this.stored.push(message);
+      this.storedBytes += bytes;
+    } else return false;
+    this.lastReceived.set(message.sender, sequence);
+    return true;
+  }
+}
