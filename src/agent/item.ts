@@ -19,10 +19,12 @@ export interface CompletionOptions {
   readonly exitStatus?: number;
 }
 
-const stacksOf = (error: Error): string => {
+/** The stacks of an error and of its causes, shortened to fit a request. */
+export const stacksOf = (error: Error): string => {
   const chain = new Set([error]);
   for (const { cause } of chain) if (cause instanceof Error) chain.add(cause);
-  return [...chain].map((each) => `${each.stack ?? String(each)}\n`).join('caused by ');
+  const stacks = [...chain].map((each) => `${each.stack ?? String(each)}\n`);
+  return withoutMiddle(stacks.join('caused by '), DETAILS_CHARACTERS_MAX);
 };
 
 /**
@@ -94,12 +96,16 @@ export class Item {
    * a long reason, is stored as the standard error.
    */
   fail(reason: string | Error): Promise<Settlement> {
-    const failed = withoutMiddle(String(reason), DETAILS_CHARACTERS_MAX);
-    const stack =
-      reason instanceof Error
-        ? { stderr: withoutMiddle(stacksOf(reason), DETAILS_CHARACTERS_MAX) }
-        : {};
-    return this.finish({ type: 'complete', ...this.lease, failed, ...stack });
+    return this.failWith(
+      String(reason),
+      reason instanceof Error ? { stderr: stacksOf(reason) } : {},
+    );
+  }
+
+  /** @internal Like `fail`, with the output that is stored. */
+  failWith(reason: string, output: { stdout?: string; stderr?: string }): Promise<Settlement> {
+    const failed = withoutMiddle(reason, DETAILS_CHARACTERS_MAX);
+    return this.finish({ type: 'complete', ...this.lease, failed, ...output });
   }
 
   /** Returns the item to the job unprocessed. */

@@ -5,9 +5,15 @@
  * Each claim gets one item. An item is revoked when it times out or the job stops with `now`.
  * Completing an item that the client does not hold, or no longer holds, is refused and changes
  * nothing. The client may keep working on a revoked item.
+ *
+ * A claim of a map takes only a call of that map, and a plain claim takes any other item. A ready
+ * worker belongs to no particular claim until it gets its item.
  */
 import { FlockstepError } from '../records/errors.ts';
 import { invariant } from '../records/assert.ts';
+import { isMapCall } from '../records/items/map-call.ts';
+import type { FollowedMap, MapCall } from '../ports/map-calls.ts';
+import { deferred } from '../ports/queues.ts';
 import type { Clock } from '../ports/clock.ts';
 import type {
   Assignment,
@@ -29,13 +35,17 @@ interface Held {
 }
 
 export interface ClientPoolOptions {
-  /** Limit on open claims plus held items. */
+  /** Limit on open claims plus held items, without those of maps. */
   readonly size: number;
   readonly clock: Clock;
   readonly send: (message: AgentMessage) => void;
   readonly writeFile: WriteFile;
 }
 
+/** The items that a claim takes. */
+type Wanted = Pick<ReadonlySet<string>, 'has'>;
+
+const PLAIN: Wanted = { has: (item) => !isMapCall(item) };
 const EMPTY = new Uint8Array(0);
 /** A program that has left its loop with `break` may still be about to end the item. */
 const ABANDONED_MS = 5_000;
@@ -47,9 +57,13 @@ export class ClientPool implements WorkerPool {
   readonly bringsInputs = true;
   private readonly options: ClientPoolOptions;
   private readonly unclaimed: number[];
+  /** The workers that the master knows as ready. */
   private readonly waiting = new Set<number>();
+  /** The number of open claims: the plain ones, and those of each open map. */
+  private readonly claims = new Map<Wanted, number>([[PLAIN, 0]]);
   private readonly held = new Map<number, Held>();
   private events: WorkerEvents | null = null;
+  private readonly started = deferred<WorkerEvents>();
   private hold: boolean | null = null;
   private ended = false;
   private gone = false;
@@ -64,15 +78,32 @@ export class ClientPool implements WorkerPool {
 
   /** Throws E_USAGE if open claims plus held items would exceed `size`. */
   claim(count: number): void {
-    if (count > this.unclaimed.length)
+    const held = [...this.held.values()].filter(({ assignment }) => PLAIN.has(assignment.item));
+    const open = held.length + this.claimsOf(PLAIN);
+    if (open + count > this.size)
       throw new FlockstepError(
         'E_USAGE',
-        `claim of ${count}: ${this.size - this.unclaimed.length} of ${this.size} claims (--workers) are open`,
+        `claim of ${count}: ${open} of ${this.size} claims (--workers) are open`,
       );
-    for (const worker of this.unclaimed.splice(0, count)) {
-      this.waiting.add(worker);
-      this.events?.ready(worker);
-    }
+    this.claimAmong(PLAIN, count);
+  }
+
+  /** Claims `count` of a map's items. The job stays open until `endClaims`, also with a count of 0. */
+  claimAmong(items: Wanted, count: number): void {
+    this.claims.set(items, this.claimsOf(items) + count);
+    this.matchWorkers();
+  }
+
+  endClaims(items: Wanted): void {
+    this.claims.delete(items);
+    this.matchWorkers();
+  }
+
+  follow(calls: readonly MapCall[]): Promise<FollowedMap> {
+    return this.started.promise.then(({ follow }) => {
+      invariant(follow !== undefined, 'a master follows the maps of its pool');
+      return follow(calls);
+    });
   }
 
   /** Throws E_LEASE if the client does not hold the item. */
@@ -120,7 +151,12 @@ export class ClientPool implements WorkerPool {
 
   async start(events: WorkerEvents): Promise<void> {
     this.events = events;
+    this.started.resolve(events);
     for (const worker of this.waiting) events.ready(worker);
+  }
+
+  wants(item: string): boolean {
+    return this.claimFor(item) !== undefined;
   }
 
   assign(worker: number, assignment: Assignment): void {
@@ -129,7 +165,12 @@ export class ClientPool implements WorkerPool {
     const { clock, send } = this.options;
     const held = { assignment, sinceMs: clock.now(), timer: new AbortController() };
     this.held.set(worker, held);
-    if (this.gone) return this.end(worker, { exitStatus: null, released: true });
+    const claim = this.claimFor(assignment.item);
+    if (claim !== undefined) this.claims.set(claim, this.claimsOf(claim) - 1);
+    if (this.gone || claim === undefined) {
+      this.end(worker, { exitStatus: null, released: true });
+      return this.matchWorkers();
+    }
     if (assignment.timeoutMs > 0)
       void this.revokeAfter(worker, assignment.timeoutMs, 'its time is over', { timedOut: true });
     send({
@@ -154,7 +195,8 @@ export class ClientPool implements WorkerPool {
 
   expectsInputs(): boolean {
     if (this.ended || this.gone) return false;
-    return this.hold ?? this.waiting.size === 0;
+    const hasOpenMap = this.claims.size > 1;
+    return hasOpenMap || (this.hold ?? this.claimsOf(PLAIN) === 0);
   }
 
   settled({ item, token }: { item: string; token: number }, outcome: Settlement): void {
@@ -179,6 +221,31 @@ export class ClientPool implements WorkerPool {
       communicationErrors: 0,
       elapsedMs: Math.round(clock.now() - startedMs),
     };
+  }
+
+  private claimsOf(items: Wanted): number {
+    return this.claims.get(items) ?? 0;
+  }
+
+  private claimFor(item: string): Wanted | undefined {
+    for (const [items, count] of this.claims) if (count > 0 && items.has(item)) return items;
+    return undefined;
+  }
+
+  /** Keeps one worker ready for each open claim. One whose item is on its way cannot be recalled. */
+  private matchWorkers(): void {
+    const open = [...this.claims.values()].reduce((sum, count) => sum + count, 0);
+    while (this.waiting.size < open) {
+      const worker = this.unclaimed.shift() ?? this.waiting.size + this.held.size + 1;
+      this.waiting.add(worker);
+      this.events?.ready(worker);
+    }
+    for (const worker of this.waiting) {
+      if (this.waiting.size === open) return;
+      if (this.events?.recall?.(worker) !== true) continue;
+      this.waiting.delete(worker);
+      this.unclaimed.push(worker);
+    }
   }
 
   private findWorker(item: string, token: number): number | undefined {

@@ -14,6 +14,7 @@ import type {
   OutputFile,
   ResultPort,
   SpooledStreams,
+  StoredResults,
 } from '../ports/results.ts';
 import type { OutputFiles } from '../ports/output-files.ts';
 import { contentDigest } from '../records/content.ts';
@@ -35,6 +36,7 @@ import { ResultFiles, type Folder } from './result-files.ts';
 import { ResultTable } from './result-table.ts';
 import { takeInventory, type OutputBudgets } from './inventory.ts';
 import { Stage, type StreamKeeper } from './stage.ts';
+import { StoredResultFiles } from './stored-results.ts';
 import { SerialQueue } from '../ports/queues.ts';
 
 export interface ResultStoreOptions {
@@ -195,6 +197,10 @@ export class ResultStore implements ResultPort {
       async () => (this.#tabledFiles ??= await this.#readTables()),
     );
     return tabled.get(recordSha256) ?? null;
+  }
+
+  stored(): StoredResults | null {
+    return this.#tables === null ? new StoredResultFiles(this.#files, this.#epoch) : null;
   }
 
   expose(files: readonly ExposedFile[]): Promise<void> {

@@ -52,6 +52,7 @@ const NEAR_TRANSACTIONS = 64;
 /** A master counts as working for this long after its last claim. */
 const WORKING_MS = 5_000;
 const SEARCH_PAUSE_FACTOR = 20;
+const LONG_SEARCH_MS = 5;
 
 /** The state of a master whose commands all fail quickly while another master is healthy. */
 export interface Trouble {
@@ -65,6 +66,8 @@ export class Claims {
   readonly health = new HostHealth();
   readonly waits: RetryWaits;
   limits: ClaimLimits | null = null;
+  /** See `WorkerPool.wants`. */
+  wants: ((item: string) => boolean) | null = null;
   /** Until when a search without a result is not repeated. */
   private readonly noneUntilMs = new Map<ClaimFilter, number>();
   private readonly context: ClaimContext;
@@ -122,6 +125,7 @@ export class Claims {
     const nowMs = clock.now();
     if (filter === 'too-large') return (_, state) => this.limits?.isTooLarge(state) === true;
     return (item, state) =>
+      this.wants?.(item) !== false &&
       !this.waits.isWaiting(item, state, nowMs) &&
       this.limits?.canHold(state, item) !== false &&
       (lossesAlone(state) !== null) === (filter === 'alone') &&
@@ -135,13 +139,14 @@ export class Claims {
     const now = this.context.clock.now();
     if (now < (this.noneUntilMs.get(filter) ?? now)) return false;
     const has = this.candidateShards(this.choiceOf(filter)).length > 0;
-    // Every pending item may be too large or wait, and passing over them all is too slow to repeat
-    // for each question.
-    if (!has && (this.limits !== null || this.waits.size > 0)) {
-      const searchedMs = this.context.clock.now() - now;
+    if (has) return true;
+    // Every pending item may be too large, wait or be unwanted, and passing over them all is too slow
+    // to repeat for each question.
+    const searchedMs = this.context.clock.now() - now;
+    const isLong = this.wants !== null && searchedMs > LONG_SEARCH_MS;
+    if (isLong || this.limits !== null || this.waits.size > 0)
       this.noneUntilMs.set(filter, now + SEARCH_PAUSE_FACTOR * searchedMs);
-    }
-    return has;
+    return false;
   }
 
   /** Whether a preferred shard has an item of rank 0, which no item of another shard precedes. */

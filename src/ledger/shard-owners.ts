@@ -23,6 +23,7 @@ import {
 import { completeListing, type ListingReport } from '../records/items/input-share.ts';
 import { countsOf, firstOpenIn } from './rules/summary.ts';
 import type { LedgerCounts } from '../records/items/item.ts';
+import { isMapCall } from '../records/items/map-call.ts';
 import { MASTERS_INLINE_MAX } from '../records/limits.ts';
 import type { ShardState } from './rules/ledger.ts';
 import type { ShardLog } from './shard/shard.ts';
@@ -32,6 +33,11 @@ export interface Hint {
   readonly number: number;
   readonly hasPending: boolean;
 }
+
+const areAllMapCalls = (items: Iterable<string>): boolean => {
+  for (const item of items) if (!isMapCall(item)) return false;
+  return true;
+};
 
 export class ShardOwners {
   /**
@@ -169,9 +175,16 @@ export class ShardOwners {
       : null;
   }
 
-  /** True if this master's own shards have no open item up to their known positions. */
+  /**
+   * True if this master's own shards have no open item up to their known positions. The pending
+   * calls of maps do not count, because a member whose program wants them is not idle.
+   */
   get isQuiet(): boolean {
-    return this.isFenced && areShardsQuiet(this.ownStates(), this.knownPositions());
+    const own = this.ownStates().map(({ shard, number, pending, leased, committing }) => {
+      const counted = areAllMapCalls(pending) ? { size: 0 } : pending;
+      return { shard, number, pending: counted, leased, committing };
+    });
+    return this.isFenced && areShardsQuiet(own, this.knownPositions());
   }
 
   /** The counts of this master's own shards, for its register. */

@@ -7,6 +7,7 @@
  */
 import { invariant } from '../records/assert.ts';
 import { FlockstepError } from '../records/errors.ts';
+import { deferred } from '../ports/queues.ts';
 import { withRetry } from '../ports/retry-policy.ts';
 import { Explorer } from '../explore/explorer.ts';
 import type { CorpusPort } from '../ports/corpus.ts';
@@ -30,6 +31,8 @@ import { endRound } from '../ledger/selection/rounds.ts';
 import { markListed } from '../ledger/selection/selections.ts';
 import { inputBringer } from '../work/brought-inputs.ts';
 import { Exploration } from '../work/exploration.ts';
+import { MapCalls } from '../work/map-calls.ts';
+import { contentTimeoutMs } from '../work/pending-contents.ts';
 import { Work } from '../work/work.ts';
 import { FEEDBACK, plainWorkload, type Workload } from '../work/workload.ts';
 import { usesOut } from '../command/expansion.ts';
@@ -80,6 +83,9 @@ export class JobWork {
   /** Resolves when the job is open. */
   private readonly bring: Promise<Bring>;
   private resolveBring: (bring: Bring) => void = () => undefined;
+  /** Null unless the pool can run maps. */
+  private mapCalls: MapCalls | null = null;
+  private readonly mapsOpen = deferred<MapCalls>();
   private isLoaded = false;
   private load: Promise<void> | null = null;
   /** Workers that became ready before the ledger was opened. */
@@ -129,6 +135,7 @@ export class JobWork {
         this.work?.workerResult(result);
       },
       bring: async (input) => (await this.bring)(input),
+      follow: async (calls) => (await this.mapsOpen.promise).follow(calls),
       died: (reason, cause) => {
         // If an immediate stop was requested, the worker process was killed on purpose.
         const code = this.context.isKilling() ? 'E_INTERRUPTED' : 'E_WORKERS';
@@ -216,7 +223,15 @@ export class JobWork {
     this.ledger = ledger;
     this.work = work;
     this.resolveBring(inputBringer(work, { corpus, ledger, clock, directory, epoch }));
+    this.mapCalls = this.mapCallsOf(work, ledger, corpus);
     for (const worker of this.readyEarly.splice(0)) work.workerReady(worker);
+  }
+
+  private mapCallsOf(work: Work, ledger: Ledger, corpus: CorpusPort): MapCalls | null {
+    if (work.slots.wants === null) return null;
+    const { options, ports, resumed: isResumed } = this.context.start;
+    const patienceMs = contentTimeoutMs(options.memberTtlMs);
+    return new MapCalls(work, { corpus, ledger, clock: ports.clock, patienceMs, isResumed });
   }
 
   private heldCancels(corpus: CorpusPort): Pick<SelectorOptions, 'heldCancels' | 'onHeldCancel'> {
@@ -296,12 +311,17 @@ export class JobWork {
     const members = view.members.map((member) => member.incarnation);
     if (ledger !== null && ledger.view !== view.view)
       ledger.enterView({ view: view.view, members, selection: this.run?.selection ?? 0 });
+    this.mapCalls?.enterView(members);
     ledger?.thaw('view');
     if (this.isLoaded) work?.setHold('view', false);
     const loaded = this.ready();
     this.queueBackgroundTask(async () => {
       await loaded;
       await ledger?.fence();
+      if (this.mapCalls !== null) {
+        await this.mapCalls.withdrawLeftovers();
+        this.mapsOpen.resolve(this.mapCalls);
+      }
       // Publishes what the masters dropped by this view had committed [P-58].
       await work?.replayCommitting();
       await this.explorer?.enterView(members);

@@ -56,7 +56,17 @@ export interface ExposedFile {
   readonly bytes: number;
 }
 
+/** Each method resolves to null if its file is absent, damaged, or not yet visible on this host. */
+export interface StoredResults {
+  result(item: string, recordSha256: string): Promise<Result | null>;
+  failure(item: string, token: number): Promise<Result | null>;
+  /** The path of a result's file on this host. Reads the whole file to check it. */
+  pathOf(file: OutputFile): Promise<string | null>;
+}
+
 export interface ResultPort {
+  /** Null if the results go into tables. */
+  stored?(): StoredResults | null;
   /** Creates the private {out} directory of one attempt. */
   stage(item: string, token: number): Promise<string>;
   /**

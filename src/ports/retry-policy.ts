@@ -245,6 +245,7 @@ const CORPUS_METHODS: Retryable<CorpusPort> = {
   supersede: true,
   mayHaveTableLine: true,
   resultFiles: true,
+  stored: true,
   expose: true,
   discard: true,
 };

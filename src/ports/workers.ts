@@ -4,6 +4,7 @@
  * defines the messages.
  */
 import type { AttemptVersions, Parameters, Usage } from '../records/items/item.ts';
+import type { FollowedMap, MapCall } from './map-calls.ts';
 import type { OutputDirectory } from './results.ts';
 import type { FlockstepError } from '../records/errors.ts';
 
@@ -136,6 +137,8 @@ export interface WorkerEvents {
   died(reason: string, cause?: FlockstepError): void;
   /** Adds an input as an item, once per content. Rejects if the job ends first. */
   bring?(input: BroughtInput): Promise<Brought>;
+  /** Adds the calls of a map as items, for a pool that has `wants`. */
+  follow?(calls: readonly MapCall[]): Promise<FollowedMap>;
 }
 
 /** The lease of a result, with the name and parameters of its item. */
@@ -175,6 +178,11 @@ export interface WorkerPool {
    * says.
    */
   expectsInputs?(): boolean;
+  /**
+   * Whether a ready worker would take this item. The master claims no others, but may assign one that
+   * was wanted when it was claimed. Default: every item.
+   */
+  wants?(item: string): boolean;
   /** Called with the outcome of each result, once that outcome is durable. */
   settled?(lease: SettledLease, settlement: Settlement): void;
   /** Resolves when every worker is up. `ready` fires for each. */

@@ -6,6 +6,7 @@
 import { hasSpool, type Attempt, type CommitPath } from '../commit/commit.ts';
 import { FlockstepError, NO_SPACE_ERRNOS } from '../records/errors.ts';
 import type { FailureCause, Interruption } from '../records/items/item.ts';
+import { isMapCall } from '../records/items/map-call.ts';
 import { REPLACED } from '../ledger/rules/lease.ts';
 import type { NewItem } from '../ledger/rules/requests.ts';
 import { isFaultInjected } from '../records/fault-points.ts';
@@ -263,7 +264,7 @@ export class AttemptOutcome {
   /** Adds the items that the workload makes of a result's files. */
   async adopt(parent: string, files: readonly OutputFile[]): Promise<void> {
     const items = this.context.workload.itemsOf(parent, files);
-    if (items.length === 0) return;
+    if (items.length === 0 || isMapCall(parent)) return;
     const added = await this.add(items);
     this.parts.counters.adopted += added;
   }

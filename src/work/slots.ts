@@ -53,6 +53,12 @@ export class Slots {
     return pool.bringsInputs ?? pool.expectsInputs !== undefined;
   }
 
+  /** Null if the workers take every item. */
+  get wants(): ((item: string) => boolean) | null {
+    const { pool } = this.context;
+    return pool.wants?.bind(pool) ?? null;
+  }
+
   private get isQueuing(): boolean {
     return this.context.pool.queuesAssignments === true;
   }
@@ -86,10 +92,10 @@ export class Slots {
     this.free.push(worker);
   }
 
-  /** Closes all slots of a worker of a queuing pool, unless one of them is taken. */
+  /** Closes all slots of a worker, unless one of them is taken. */
   recall(worker: number): boolean {
     const others = this.free.filter((each) => each !== worker);
-    if (this.free.length - others.length !== this.open.get(worker)) return false;
+    if (this.free.length - others.length !== (this.open.get(worker) ?? 1)) return false;
     this.free.splice(0, Infinity, ...others);
     this.open.delete(worker);
     return true;

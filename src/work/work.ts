@@ -110,6 +110,7 @@ export class Work {
     // With needs, a free worker may lack the resources for an item that was chosen earlier.
     const mayTakeAhead = this.admission === null && !context.workload.claimsPerResult;
     this.slots = new Slots({ pool: context.pool, mayTakeAhead, masters });
+    context.ledger.claims.wants = this.slots.wants;
     this.prefetch = new Prefetch({
       clock: context.clock,
       workers: context.pool.size,

@@ -95,6 +95,8 @@ export type Request =
       readonly isWanted?: Choice;
     }
   | OperationOf<'complete' | 'commit' | 'finish' | 'miss' | 'release' | 'revoke' | 'withdraw'>
+  /** Withdraws a pending item that has had `token` grants. */
+  | { readonly kind: 'retract'; readonly item: string; readonly token: number }
   /** The item's attempts decide whether the failure is final. */
   | Omit<OperationOf<'fail'>, 'final'>
   /** Fails a pending or leased item, whichever token it has. */
@@ -164,6 +166,7 @@ const costOf = (request: Request): { operations: number; bytes: number } => {
     const times = request.kind === 'add' && request.cancel !== undefined ? 2 : 1;
     return { operations: times * request.items.length, bytes: times * bytes };
   }
+  if (request.kind === 'retract') return { operations: 2, bytes: 2 * OPERATION_BYTES };
   const reason = 'reason' in request ? request.reason.length : 0;
   const said = 'said' in request ? (request.said?.length ?? 0) : 0;
   // `sealed` is already JSON, so each character takes at most three bytes even when it is quoted
@@ -280,6 +283,8 @@ const prepareOne = (draft: Draft, request: Request, operations: Operation[]): Ou
       return prepareCancel(draft, request, operations);
     case 'retry':
       return prepareRetry(draft, request, operations);
+    case 'retract':
+      return prepareRetract(draft, request, operations);
     case 'complete':
     case 'commit':
     case 'finish':
@@ -438,7 +443,19 @@ const prepareClaim = (
   return { kind: 'claim', leases };
 };
 
-type Move = Extract<Request, { token: number }>;
+/** Only its holder can withdraw an open item, so the writer claims it first. */
+const prepareRetract = (
+  draft: Draft,
+  { item, token }: Extract<Request, { kind: 'retract' }>,
+  operations: Operation[],
+): Outcome => {
+  const claim: Operation = { kind: 'claim', item, token: token + 1 };
+  if (draft.apply(claim) !== null) return { kind: 'refused', refusal: 'stale' };
+  operations.push(claim);
+  return prepareMove(draft, { kind: 'withdraw', item, token: token + 1 }, operations);
+};
+
+type Move = Exclude<Extract<Request, { token: number }>, { kind: 'retract' }>;
 
 const prepareMove = (draft: Draft, request: Move, operations: Operation[]): Outcome => {
   const prior = draft.get(request.item);
