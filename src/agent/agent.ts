@@ -107,6 +107,8 @@ export class Agent {
   private readsPacked = false;
   /** Null until the client asks to leave. Resolves once the master has been told. */
   private askedToLeave: Promise<void> | null = null;
+  /** A `leave` without `finished` is an interruption, and keeps the exit status of one. */
+  private isProgramOver = false;
   private readonly ending = deferred<number>();
   private onRoom = (): void => {};
 
@@ -265,16 +267,17 @@ export class Agent {
         if (this.drain.signal.aborted) return false;
         // With a fixed membership, the first member that finishes ends the others.
         return (
-          this.askedToLeave !== null ||
+          this.isProgramOver ||
           (link.isFailFast && (await finished.includeAny(rosters.current.ids)))
         );
       },
     };
   }
 
-  private async leave({ finished = false }: AgentRequestOf<'leave'>): Promise<void> {
+  private async leave({ finished }: AgentRequestOf<'leave'>): Promise<void> {
     const { group } = this;
-    if (finished && group !== null && group.rosters.current.ids.length > 1)
+    this.isProgramOver = finished !== undefined;
+    if (finished === true && group !== null && group.rosters.current.ids.length > 1)
       await group.finished.add(group.link.id);
     this.leaving.abort('asked to leave');
   }

@@ -77,6 +77,8 @@ export interface Recovery {
  * Values arrive as they were sent: JSON, typed arrays and `Buffer`s, also within objects, up to 2 GiB.
  * Whatever would change, such as a `Date`, a `Map` or `NaN`, is refused with E_USAGE.
  *
+ * `P` is the type of the procedures, which `call` follows. A `Cluster` without it takes any member.
+ *
  * Every promise settles, at the latest when the member ends. Errors are FlockstepErrors. An aborted signal
  * rejects with its reason, except that `call` still resolves to an outcome.
  *
@@ -84,7 +86,7 @@ export interface Recovery {
  * await using cluster = await join({ dir: 'job', output: 'out', create: true });
  * const largest = await cluster.allreduce(cluster.rank, Math.max);
  */
-export class Cluster<P = Procedures> {
+export class Cluster<P = never> {
   /** This member's position among the current members. It shifts when one of a lower rank is gone. */
   rank = 0;
   /** The current number of members. */
@@ -357,7 +359,7 @@ export class Cluster<P = Procedures> {
   private async join(): Promise<void> {
     const { procedures = {}, signal } = this.options;
     signal?.throwIfAborted();
-    const abort = (): void => void this.depart({ finished: false }).catch(() => undefined);
+    const abort = (): void => void this.lines.send({ type: 'leave' });
     signal?.addEventListener('abort', abort, { once: true });
     void this.ended
       .catch(() => undefined)

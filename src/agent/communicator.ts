@@ -1,6 +1,7 @@
 /** The client's interface for point-to-point messages. */
 import { refuseUsage } from '../records/errors.ts';
 import type { GroupClient } from './group-client.ts';
+import type { AgentRequestOf } from './messages.ts';
 import type { WaitOptions } from './wait.ts';
 
 /** A message that `Communicator.receive` has taken. */
@@ -87,7 +88,8 @@ export class Communicator {
   ): Promise<void> {
     if (typeof to === 'number' && this.members[to] === undefined)
       refuseUsage(`there is no master ${to} in this view`);
-    await this.client.send({ to, tag, view: this.view }, wrapped(data), options);
+    const receiver = typeof to === 'string' ? { member: to } : { to };
+    await this.client.send({ ...receiver, tag, view: this.view }, wrapped(data), options);
   }
 
   /**
@@ -113,10 +115,11 @@ export class Communicator {
     return this.client.probe({ type: 'probe', ...this.fieldsOf(filter) });
   }
 
-  private fieldsOf({ from, tag }: MessageFilter): MessageFilter & { readonly view: number } {
+  private fieldsOf({ from, tag }: MessageFilter): Omit<AgentRequestOf<'probe'>, 'type' | 'id'> {
     return {
       view: this.view,
-      ...(from === undefined ? {} : { from }),
+      ...(typeof from === 'string' && { member: from }),
+      ...(typeof from === 'number' && { from }),
       ...(tag === undefined ? {} : { tag }),
     };
   }

@@ -6,7 +6,12 @@ import type { CallOptions, CallResult } from '../calls/index.ts';
 import { SerialQueue } from '../ports/queues.ts';
 import { boundedText, isFlockstepError, messageOf } from '../records/errors.ts';
 import { orAbort, type Lines, type Question } from './lines.ts';
-import { VIEW_STATUS, type AgentMessage, type AgentMessageOf } from './messages.ts';
+import {
+  VIEW_STATUS,
+  type AgentMessage,
+  type AgentMessageOf,
+  type AgentRequestOf,
+} from './messages.ts';
 import { checkProcedureName } from './procedures.ts';
 import { withoutMiddle, REASON_CHARACTERS_MAX } from './reasons.ts';
 import { INLINE_BYTES_MAX, type LineValue, type Transfer } from './values/transfer.ts';
@@ -91,7 +96,7 @@ export class GroupClient {
   }
 
   async send(
-    head: { readonly to: number | string; readonly tag: number; readonly view: number },
+    head: Pick<AgentRequestOf<'send'>, 'to' | 'member' | 'tag' | 'view'>,
     data: unknown,
     options: WaitOptions,
   ): Promise<void> {

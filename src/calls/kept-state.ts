@@ -90,7 +90,7 @@ export class KeptState {
     this.running = this.started
       .then(() => this.replier.run(this.stopping.signal))
       .catch((error: unknown) => this.requester.peerGone(messageOf(error)))
-      .finally(() => {
+      .then(() => {
         this.isOpen = false;
         this.mail.wake();
         return this.requester.close();

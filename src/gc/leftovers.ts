@@ -65,7 +65,7 @@ const planMasters = (plan: Plan, found: Survey, latest: Latest): void => {
   if (found.job !== null) {
     const calls = layout.calls(found.job.view.epoch);
     for (const id of directory.listFresh(calls) ?? [])
-      if (isOver(id)) plan.remove(`${calls}/${id}`);
+      if (isOver(id) && former.has(id)) plan.remove(`${calls}/${id}`);
   }
   // The register goes last, because a later collection may judge the other files by it.
   removeIn(layout.registers, (name) => name.endsWith('.d') && former.has(stemOf(name)));

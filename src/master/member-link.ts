@@ -6,9 +6,10 @@ import {
   type MemberCalls,
   type Procedure,
 } from '../calls/index.ts';
+import type { ViewMembership } from '../members/membership.ts';
 import type { SharedDirectory } from '../ports/directory.ts';
+import type { MasterPorts } from '../ports/master.ts';
 import type { View } from '../records/record-kinds.ts';
-import type { Membership } from './membership.ts';
 
 export interface MemberLink {
   /** The master's incarnation. */
@@ -31,8 +32,13 @@ export interface MemberHooks {
   readonly hasLeft: () => Promise<boolean>;
 }
 
+type Start = ViewMembership & {
+  readonly ports: MasterPorts;
+  readonly control: { readonly member?: MemberHooks };
+};
+
 /** Null if no agent drives this master. */
-export const linkMember = (start: Membership, mayAct: () => boolean): MemberCallService | null => {
+export const linkMember = (start: Start, mayAct: () => boolean): MemberCallService | null => {
   const { control, ports, view, incarnation, own, peers, inputs, options } = start;
   if (control.member === undefined) return null;
   const { epoch } = view;

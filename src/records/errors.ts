@@ -210,8 +210,8 @@ export const ERRORS = {
   E_EXCHANGE: {
     exitCode: 75,
     cause:
-      'An exchange or message between programs timed out, or a master joined or left meanwhile.',
-    remedy: 'Start it again with the current members; others may have completed it.',
+      'A collective or message has failed: the members have changed or disagree, or a deadline has passed.',
+    remedy: 'After a collective, let all members call `recover`, and repeat it.',
   },
   E_SHUTDOWN: {
     exitCode: 71,

@@ -1,6 +1,6 @@
 /** The library's members: coordination in a process of its own, on a real directory. */
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join as joinPath } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { join, type Cluster, type FlockstepError, type JoinOptions } from 'flockstep';
@@ -8,6 +8,7 @@ import { outputLayout } from '../../src/records/output-layout.ts';
 import { openResult } from '../../src/records/result.ts';
 import { startCluster } from 'flockstep/testing';
 import { makeGround, type Ground } from './cli-helpers.ts';
+import { command } from '../support/command.ts';
 import { isLong } from '../support/long.ts';
 
 const optionsOf = (ground: Ground, size: number, rank: number): JoinOptions => ({
@@ -143,4 +144,97 @@ test('the cluster for tests runs on a real directory as well', async (context) =
     done.reduce((sum, count) => sum + count),
     2,
   );
+});
+
+test('two members add arrays of 20 MB, and gc removes the value that nobody has read', async (context) => {
+  const ground = makeGround(context, 0);
+  const clusters = await members(context, ground, 2);
+  const length = 2_500_000;
+  const numbers = (factor: number) => Float64Array.from({ length }, (_, index) => index * factor);
+  const add = (left: Float64Array, right: Float64Array) =>
+    left.map((each, index) => each + (right[index] ?? NaN));
+  const sums = await Promise.all(
+    clusters.map((each) => each.allreduce<Float64Array>(numbers(each.rank + 1), add)),
+  );
+  for (const sum of sums) assert.deepEqual(sum, numbers(3));
+  // A message of this size is too large for a register, so it needs a mailbox.
+  await clusters[0]?.communicator().send(1, 0, 'x'.repeat(20_000));
+  const dir = joinPath(ground.path, 'coordination');
+  const [id, epoch] = [clusters[0]?.id, clusters[0]?.epoch ?? ''];
+  const ends = await Promise.all(clusters.map((each) => each.leave()));
+  assert.deepEqual(
+    ends.map(({ exitCode }) => exitCode),
+    [0, 0],
+  );
+  const values = () =>
+    readdirSync(joinPath(dir, 'payloads')).filter((name) => name.includes('.value'));
+  const mailboxes = () => readdirSync(joinPath(dir, 'epochs', epoch, 'calls'));
+  assert.deepEqual([values(), mailboxes().length], [[], 1]);
+  writeFileSync(joinPath(dir, 'payloads', `${id}.9.value`), 'unread');
+  const collect = async () => (await command(['gc', '--yes', ground.output])).status;
+  assert.deepEqual([await collect(), readdirSync(joinPath(dir, 'payloads'))], [0, []]);
+  await (await join(optionsOf(ground, 1, 0))).leave();
+  assert.deepEqual([await collect(), mailboxes()], [0, []]);
+});
+
+test('calls have the types of their procedures, and `await using` ends a member', async (context) => {
+  const ground = makeGround(context, 0);
+  const run = async () => {
+    await using cluster = await join({
+      ...optionsOf(ground, 1, 0),
+      procedures: {
+        square: { effect: 'none', run: async ({ side }: { side: number }) => side * side },
+        take: {
+          effect: 'journal',
+          initialState: 1,
+          decide: (next: number) => ({ outcome: { ok: true, result: `${next}` }, effect: 1 }),
+          reduce: (next: number, taken: number) => next + taken,
+        },
+      },
+    });
+    const area = await cluster.call(0, 'square', { side: 7 });
+    assert.equal(area.kind === 'replied' && area.ok && area.result.toFixed(1), '49.0');
+    // @ts-expect-error The procedure takes a number.
+    await cluster.call(0, 'square', { side: '7' });
+    const ticket = await cluster.call(0, 'take', {});
+    const untyped: Cluster = cluster;
+    return { ticket: ticket.kind === 'replied' && ticket.ok && ticket.result.trim(), untyped };
+  };
+  const { ticket, untyped } = await run();
+  assert.deepEqual([ticket, await untyped.ended], ['1', { exitCode: 0, error: null }]);
+  assert.equal((await run()).ticket, '2');
+});
+
+test('members take their place from a launcher, unless their options give it', async (context) => {
+  const under = (variables: Record<string, string>, options: JoinOptions): Promise<Cluster> => {
+    // `join` starts its agent before it returns.
+    Object.assign(process.env, variables);
+    const joined = join(options);
+    for (const name of Object.keys(variables)) delete process.env[name];
+    context.after(async () => (await joined).leave());
+    return joined;
+  };
+  const place = (): JoinOptions => {
+    const { path, output } = makeGround(context, 0);
+    return { dir: joinPath(path, 'coordination'), output, create: true };
+  };
+  const task = (rank: number) => ({ OMPI_COMM_WORLD_RANK: `${rank}`, OMPI_COMM_WORLD_SIZE: '2' });
+  const script = { SLURM_JOB_ID: '7', SLURM_PROCID: '0', SLURM_NTASKS: '4' };
+  const shared = { ...place(), failFast: true };
+  const clusters = await Promise.all([
+    under(task(1), shared),
+    under(task(0), shared),
+    under(task(1), { ...place(), size: 1 }),
+    under(task(1), { ...place(), join: true }),
+    under(script, place()),
+  ]);
+  const places = clusters.map(({ rank, size }) => `${rank} of ${size}`);
+  assert.deepEqual(places, ['1 of 2', '0 of 2', '0 of 1', '0 of 1', '0 of 1']);
+  await clusters[0].leave();
+  assert.deepEqual(
+    await clusters[1].ended,
+    { exitCode: 0, error: null },
+    'failFast ends the other',
+  );
+  await Promise.all(clusters.map((each) => each.leave()));
 });

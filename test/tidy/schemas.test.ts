@@ -10,7 +10,8 @@ import { projectRoot } from './files.ts';
 /** Change a digest only after reading the schema's diff: a published field is a promise. */
 const PUBLISHED: Readonly<Record<string, string>> = {
   'agent-message': 'd69739d0685324258d6ac27ddc38206078debdaa73afb933a0b6dcdf5e085c0c',
-  'agent-request': 'bfbde4c93f78a4129739e642cd22fd8691256fbf7aa478e4e8c16763105435c4',
+  'agent-request': 'd7f7bce05b90d9bf0d9aa36b3b9a04471a0b8d587bcd921c1aace5867bb9651a',
+  'packed-header': '1c6094b9dee53c8feed9871adb6b433449f343203537cf003db25ab0457c836f',
   report: 'b817ef23fe0539ca4b0d796f6c65d262ec737a61b8c62b1c65e7b9c69325bf1d',
   result: '8f196ceb93f6c55c21d5f955257a50a33ca6ad17f53ba7720e04d659d1abe661',
   status: '92df16f85577a43961a75ebc11e56c2afe64b888836cee3abbcaee0d77b93c88',

@@ -1,5 +1,5 @@
 /**
- * A member's side of the collectives [P-250 to P-254]. They run one at a time, in the order of the
+ * A member's side of the collectives [P-290 to P-294]. They run one at a time, in the order of the
  * requests, and each is one round.
  *
  * A round that fails because the members have changed fails for every survivor, so the next one may

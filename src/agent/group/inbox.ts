@@ -8,7 +8,7 @@
  */
 import type { Procedure } from '../../calls/index.ts';
 import { deferred, SerialQueue, type Deferred } from '../../ports/queues.ts';
-import { messageOf } from '../../records/errors.ts';
+import { messageOf, refuseUsage } from '../../records/errors.ts';
 import {
   isGroupMessage,
   whyGroupMessage,
@@ -76,7 +76,8 @@ export class Inbox {
   /** Resolves when the message is in the receiver's inbox. */
   async send(request: AgentRequestOf<'send'>, wait: Wait): Promise<void> {
     const { rosters, store } = this.context;
-    const { to, tag, view } = request;
+    const { tag, view } = request;
+    const to = request.member ?? request.to ?? refuseUsage('send needs `to` or `member`');
     const given = { json: request.data, packed: request.packed };
     const what = `message to ${to}`;
     const known = view === undefined ? rosters.told() : rosters.at(view);
@@ -147,9 +148,13 @@ export class Inbox {
     await Promise.all(this.stored.map(({ value }) => this.context.store.release(value)));
   }
 
-  private filterOf({ view, from, tag }: AgentRequestOf<'receive' | 'probe'>): Filter {
+  private filterOf({ view, from, member, tag }: AgentRequestOf<'receive' | 'probe'>): Filter {
     const { rosters } = this.context;
-    return { roster: view === undefined ? rosters.told() : rosters.at(view), from, tag };
+    return {
+      roster: view === undefined ? rosters.told() : rosters.at(view),
+      from: member ?? from,
+      tag,
+    };
   }
 
   /**

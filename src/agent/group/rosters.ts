@@ -95,10 +95,11 @@ export class Rosters {
     this.tell();
     const gone = known.ids.filter((id) => !this.has(id)).map((id) => nameIn(known, id));
     const { length } = this.current.ids;
+    const names = `${gone.slice(0, 3).join(', ')}${gone.length > 3 ? ' and others' : ''}`;
     const change =
       gone.length === 0
         ? 'the members have changed'
-        : `${gone.slice(0, 3).join(', ')}${gone.length > 3 ? ' and others' : ''} ${gone.length === 1 ? 'is' : 'are'} gone`;
+        : `${names} ${gone.length === 1 ? 'is' : 'are'} gone`;
     const now = `this member now has rank ${this.rank} of ${length}`;
     return groupFailure('view', `${what}: ${change}, and ${now}${remedy && `; ${remedy}`}`);
   }

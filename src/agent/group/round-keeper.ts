@@ -1,6 +1,6 @@
 /**
  * Root's side of the collectives: it collects one contribution from every member, and decides each
- * round [P-250 to P-254].
+ * round [P-290 to P-294].
  *
  * A round has an outcome only if all members of root's view have contributed to it, expecting exactly
  * these members, after the same number of failed rounds. No member contributes before it knows the

@@ -1,0 +1,279 @@
+/** One situation for each rule of groups, in memory. */
+import assert from 'node:assert/strict';
+import { test, type TestContext } from 'node:test';
+import type { CallResult, Cluster, Procedures } from '../../src/index.ts';
+import { deferred } from '../../src/ports/queues.ts';
+import { startCluster, type ClusterOptions, type TestMember } from '../../src/testing/index.ts';
+
+const TTL_MS = 4_000;
+const add = (left: number, right: number): number => left + right;
+const failure = (reason: string) => ({ code: 'E_EXCHANGE', details: { reason } });
+
+const start = async (context: TestContext, masters: number, more: Partial<ClusterOptions> = {}) => {
+  const options = { memberTtlMs: TTL_MS };
+  const cluster = await startCluster({ masters, clients: 2, options, ...more });
+  context.after(() => cluster.close());
+  const { world } = cluster;
+  assert.ok(world !== null);
+  const [a, b, c, d] = cluster.members as [TestMember, TestMember, TestMember, TestMember];
+  const valueFiles = (): string[] =>
+    (world.files.pristineNames('shared/payloads') ?? []).filter((name) => name.includes('.value'));
+  return { cluster, world, a, b, c, d, valueFiles };
+};
+
+const all = <T>(members: readonly Cluster[], part: (member: Cluster) => Promise<T>): Promise<T[]> =>
+  Promise.all(members.map(part));
+
+const resultOf = <T>(answer: CallResult<T>): T => {
+  assert.ok(answer.kind === 'replied' && answer.ok, JSON.stringify(answer));
+  return answer.result;
+};
+
+test('a death between two collectives fails the next one, and recovery says who is gone', async (context) => {
+  const { cluster, a, b, c } = await start(context, 3);
+  assert.deepEqual(await all([a, b, c], (each) => each.allreduce(each.rank, Math.max)), [2, 2, 2]);
+  a.kill();
+  await cluster.sleep(3 * TTL_MS);
+  await all([b, c], (each) => assert.rejects(each.allreduce(1, add), failure('view')));
+  const [first, second] = await all([b, c], (each) => each.recover());
+  const gone = [{ id: a.id, rank: 0, host: first?.gone[0]?.host }];
+  assert.deepEqual(first, { rank: 0, size: 2, members: [b.id, c.id], gone, joined: [] });
+  assert.deepEqual(second, { ...first, rank: 1 });
+  assert.deepEqual(await all([b, c], (each) => each.allreduce(1, add)), [2, 2]);
+});
+
+test('collectives that a program began together all fail after a death', async (context) => {
+  const { cluster, a, b, c } = await start(context, 3);
+  c.kill();
+  await cluster.sleep(3 * TTL_MS);
+  const large = new Float64Array(10_000);
+  await all([a, b], (each) =>
+    Promise.all(
+      [each.barrier(), each.exchange(large)].map((one) => assert.rejects(one, failure('view'))),
+    ),
+  );
+});
+
+test('members that join before the first collective cause no failure, and a later one does', async (context) => {
+  const { cluster, a } = await start(context, 1, { join: true });
+  const b = await cluster.add();
+  assert.deepEqual(await all([a, b], (each) => each.allreduce(1, add)), [2, 2]);
+  const late = await cluster.add();
+  const refused = assert.rejects(late.barrier(), failure('broken'));
+  await all([a, b], (each) => assert.rejects(each.barrier(), failure('view')));
+  const recoveries = await all([a, b, late], async (each) => {
+    if (each === late) await refused;
+    return each.recover();
+  });
+  assert.deepEqual(
+    recoveries.map(({ joined }) => joined),
+    [[late.id], [late.id], []],
+  );
+});
+
+test('a refused value fails the round for all, unless every member refuses', async (context) => {
+  const { a, b } = await start(context, 2);
+  await all([a, b], (each) => assert.rejects(each.exchange(new Date()), { code: 'E_USAGE' }));
+  assert.deepEqual(await all([a, b], (each) => each.allreduce(1, add)), [2, 2]);
+  await assert.rejects(a.exchange(NaN), { code: 'E_USAGE' });
+  await assert.rejects(b.exchange(1), { ...failure('broken'), message: /member 0 .* is NaN/ });
+  await all([a, b], (each) => assert.rejects(each.exchange(2), failure('broken')));
+});
+
+test('a program that ends because of its own failure is gone, which the others may repeat', async (context) => {
+  const { a, b, c } = await start(context, 3);
+  await assert.rejects(c.exchange(NaN), { code: 'E_USAGE' });
+  void c.leave();
+  await all([a, b], (each) => assert.rejects(each.exchange(1), failure('view')));
+  assert.deepEqual(await all([a, b], (each) => each.allreduce(1, add)), [2, 2]);
+});
+
+test('members that name different roots get an error, and so does a scatter of too few values', async (context) => {
+  const { a, b } = await start(context, 2);
+  await all([a, b], (each) =>
+    assert.rejects(each.broadcast(1, 1 - each.rank), failure('mismatch')),
+  );
+  await all([a, b], (each) => each.recover());
+  await assert.rejects(a.scatter([1]), { code: 'E_USAGE', message: /each of the 2 members/ });
+  await assert.rejects(b.scatter(null), failure('broken'));
+});
+
+test('large values arrive in every operation, and leave no file', async (context) => {
+  const large = (seed: number) => ({ seed, numbers: new Float64Array(9_000).fill(seed) });
+  const procedures = { echo: { effect: 'none', run: (args: object) => args } } as const;
+  const { cluster, a, b, c, valueFiles } = await start(context, 3, {
+    memberOf: () => ({ procedures }),
+  });
+  const values = [0, 1, 2].map(large);
+  await all([a, b, c], async (each) => {
+    const own = large(each.rank);
+    assert.deepEqual(await each.exchange(own), values);
+    assert.deepEqual(await each.broadcast(own, 1), values[1]);
+    assert.deepEqual(await each.gather(own, 2), each === c ? values : null);
+    assert.deepEqual(await each.scatter(each === b ? values : null, 1), own);
+    assert.deepEqual(resultOf(await each.call((each.rank + 1) % 3, 'echo', own)), own);
+    for (const data of [own, Buffer.alloc(3, 7), Buffer.alloc(70_000, 7), new Uint8Array(70_000)]) {
+      await each.communicator().send(each.id, 0, data);
+      assert.deepEqual((await each.communicator().receive()).data, data);
+    }
+  });
+  await cluster.sleep(1_000);
+  assert.deepEqual(valueFiles(), []);
+});
+
+test('a value is copied when it is passed, so the program may change it at once', async (context) => {
+  const { a } = await start(context, 1);
+  const numbers = new Float64Array(9_000);
+  const exchanged = a.exchange<Float64Array>(numbers);
+  numbers.fill(1);
+  assert.deepEqual(await exchanged, [new Float64Array(9_000)]);
+});
+
+for (const damage of ['changed', 'cut short', 'removed'])
+  test(`a value whose file is ${damage} is an error, and recovery says that a member is behind`, async (context) => {
+    const { cluster, world, a, b, valueFiles } = await start(context, 2);
+    const sent = a.broadcast(new Uint8Array(50_000));
+    await cluster.sleep(500);
+    const path = `shared/payloads/${valueFiles()[0]}`;
+    const bytes = Buffer.from(world.files.pristine(path) ?? []);
+    if (damage === 'removed') world.files.removeNow(path);
+    else
+      world.files.put(path, damage === 'changed' ? bytes.fill(1, 40_000) : bytes.subarray(0, -1));
+    await assert.rejects(b.broadcast(null), { code: 'E_RECORD' });
+    await sent;
+    await assert.rejects(a.barrier(), failure('broken'));
+    await all([a, b], (each) => assert.rejects(each.recover(), failure('mismatch')));
+    await all([a, b], (each) => each.recover());
+    await all([a, b], (each) => each.barrier());
+  });
+
+test('a communicator keeps its ranks and messages when others leave', async (context) => {
+  const { cluster, a, b, c, d } = await start(context, 4);
+  const [root, last] = [a.communicator(), d.communicator()];
+  await b.communicator().send(0, 7, 'of 1');
+  const waiting = root.receive({ tag: 8 });
+  await b.leave();
+  await cluster.sleep(1_000);
+  await last.send(0, 8, 'of 3');
+  assert.deepEqual(await waiting, { from: 3, tag: 8, data: 'of 3' });
+  assert.equal((await a.communicator().probe())?.from, -1);
+  assert.deepEqual(await root.receive({ from: 1 }), { from: 1, tag: 7, data: 'of 1' });
+  await assert.rejects(root.receive({ from: 1 }), failure('view'));
+  const fromAnybody = assert.rejects(root.receive(), { ...failure('view'), message: /call leave/ });
+  const fromLast = root.receive({ from: d.id });
+  await c[Symbol.asyncDispose]();
+  await fromAnybody;
+  await last.send(0, 9, 'again');
+  assert.equal((await fromLast).data, 'again');
+});
+
+test('a call outlives a third member, and a rank never reaches another member unnoticed', async (context) => {
+  const gate = deferred();
+  let runs = 0;
+  const memberOf = (rank: number): { procedures: Procedures } => ({
+    procedures: {
+      getRank: { effect: 'none', run: () => rank },
+      take: { effect: 'outside', run: () => gate.promise.then(() => (runs += 1)) },
+    },
+  });
+  const { cluster, a, b, c, d } = await start(context, 4, { memberOf });
+  const answer = d.call(2, 'take', {});
+  await cluster.sleep(500);
+  a.kill();
+  await cluster.sleep(3 * TTL_MS);
+  gate.resolve();
+  assert.deepEqual([resultOf(await answer), runs], [1, 1]);
+  assert.equal(resultOf(await d.call(c.id, 'getRank', {})), 2);
+  const refusals = await Promise.all([0, 1].map((rank) => d.call(rank, 'getRank', {})));
+  for (const each of refusals) assert.ok(each.kind === 'refused' && each.status === 'VIEW');
+  assert.equal(resultOf(await d.call(b.rank, 'getRank', {})), 1);
+});
+
+test('a procedure that throws has run once, and one that misses its deadline ends by its class', async (context) => {
+  const runs: string[] = [];
+  const hang = (name: string) => () => new Promise(() => runs.push(name));
+  const procedures: Procedures = {
+    fail: {
+      effect: 'none',
+      run: () => {
+        runs.push('fail');
+        throw new Error('no such key');
+      },
+    },
+    read: { effect: 'none', deadlineMs: 100, run: hang('read') },
+    act: { effect: 'outside', deadlineMs: 100, run: hang('act') },
+  };
+  const { a } = await start(context, 2, { memberOf: () => ({ procedures }) });
+  const thrown = { kind: 'replied', ok: false, status: 'SERVERFAULT', result: null };
+  assert.deepEqual(await a.call(1, 'fail', {}), { ...thrown, text: 'no such key' });
+  assert.deepEqual(await a.call(1, 'read', {}), {
+    ...thrown,
+    text: 'read did not return within 100 ms',
+  });
+  assert.equal((await a.call(1, 'act', {})).kind, 'unknown');
+  assert.deepEqual(runs, ['fail', 'read', 'read', 'read', 'act']);
+  await assert.rejects(a.call(1, 'get best', {}), {
+    code: 'E_USAGE',
+    message: /a name is a letter/,
+  });
+  assert.ok('published' in resultOf(await a.call(1, 'flockstep.statistics', {})));
+});
+
+test('the next member of a rank goes on with its state, and applies a stored effect once', async (context) => {
+  const marks: string[] = [];
+  const memberOf = (rank: number): { procedures: Procedures } => ({
+    procedures: {
+      take: {
+        effect: 'journal',
+        initialState: 0,
+        decide: (next) => ({ outcome: { ok: true, result: next }, effect: 1 }),
+        reduce: (next: number, count: number) => next + count,
+      },
+      mail: {
+        effect: 'marked',
+        prepare: (letter) => ({ outcome: { ok: true, result: 'sent' }, effect: letter }),
+        isApplied: (_, mark) => marks.includes(mark),
+        apply: (_, mark) => (rank === 0 ? new Promise(() => {}) : void marks.push(mark)),
+      },
+    },
+  });
+  const { cluster, a, b, c } = await start(context, 3, { memberOf });
+  const tickets = await all([a, b, c, c], async (each) => resultOf(await each.call(0, 'take', {})));
+  assert.deepEqual(new Set(tickets), new Set([0, 1, 2, 3]));
+  const mailed = c.call(0, 'mail', { to: 'all' });
+  await cluster.sleep(1_000);
+  a.kill();
+  assert.equal((await mailed).kind, 'unknown');
+  assert.equal(resultOf(await c.call(b.id, 'take', {})), 4);
+  assert.equal(marks.length, 1);
+  assert.equal(resultOf(await c.call(b.id, 'mail', {})), 'sent');
+  assert.equal(new Set(marks).size, 2);
+});
+
+test('leaving gives 0 if no item is left, and 75 if one is', async (context) => {
+  const { a, b, c } = await start(context, 3);
+  assert.deepEqual(await c.leave(), { exitCode: 0, error: null });
+  await a.publish({ content: 'open' });
+  assert.equal((await b.leave()).exitCode, 75);
+  await (await a.claim())?.complete();
+  assert.deepEqual(await a.leave(), { exitCode: 0, error: null });
+});
+
+test('an item whose loop has thrown gets another attempt, unless the program ends it soon', async (context) => {
+  const { a, b } = await start(context, 2, { inputs: { one: '1' } });
+  await assert.rejects(async () => {
+    for await (const item of a) throw new Error(item.name ?? '');
+  }, /one/);
+  let kept;
+  for await (kept of b) break;
+  assert.equal(kept?.token, 2);
+  assert.equal(await kept.complete(), 'published');
+});
+
+test('a member that is disposed of fails the attempts of its items', async (context) => {
+  const options = { maxAttempts: 1 };
+  const { a } = await start(context, 1, { inputs: { one: '1' }, options });
+  await a.claim();
+  await a[Symbol.asyncDispose]();
+  assert.equal((await a.ended).exitCode, 1);
+});
