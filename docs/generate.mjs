@@ -1,9 +1,10 @@
 // Writes the generated pages, and the generated parts of other pages, from the compiled tables and the
 // stored measurements. test/tidy fails when a file differs from what this would write.
-import { copyFileSync, readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { format, resolveConfig } from 'prettier';
 import { cliMarkdown, errorsMarkdown, manPage } from '../dist/src/cli/help/reference.js';
+import { singlePythonFile } from '../dist/src/pack/python-file.js';
 import { performanceBlocks, readmeBlocks, withBlocks } from '../dist/bench/page.js';
 import { fileSystemBlocks } from '../dist/test/rig/table.js';
 
@@ -21,5 +22,7 @@ const measured = JSON.parse(readFileSync(path('benchmarks.json'), 'utf8'));
 await fill('performance.md', performanceBlocks(measured));
 await fill('../README.md', readmeBlocks(measured));
 writeFileSync(path('flockstep.1'), manPage());
-// npm packs no symbolic links, so the single file for programs without the package is a copy.
-copyFileSync(path('../src/python/flockstep/_master.py'), path('examples/python/flockstep.py'));
+writeFileSync(
+  path('examples/python/flockstep.py'),
+  singlePythonFile(path('../src/python/flockstep')),
+);

@@ -580,4 +580,11 @@ export const MUTANTS: readonly Mutant[] = [
     tests: ['process/descendants'],
     pattern: /threads: a cancelled command/,
   },
+  {
+    name: 'python-takes-a-value-with-another-digest',
+    file: 'python/flockstep/_unpack.py',
+    text: 'source.check_end(sha256)',
+    replacement: 'source.check_end(None)',
+    tests: ['unit/python-packing'],
+  },
 ];

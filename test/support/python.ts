@@ -22,4 +22,8 @@ export const missingNumerics = (): string | false =>
   (spawnSync(PYTHON, ['-c', FIND_NUMERICS]).status !== 0 &&
     'needs the packages python3-scipy, python3-pandas and python3-numba');
 
+export const missingNumpy = (): string | false =>
+  missingCloudpickle ||
+  (spawnSync(PYTHON, ['-c', 'import numpy']).status !== 0 && 'needs the package python3-numpy');
+
 export const PACKAGE_PATH = join(repository, 'src/python');

@@ -4,18 +4,21 @@ import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { singlePythonFile } from '../../src/pack/python-file.ts';
 import { missingPrograms } from '../process/targets/support.ts';
 import { projectRoot } from './files.ts';
 
 const STARTER = join(projectRoot, 'src/workers/command/starter.py');
 const PACKAGE = 'src/python/flockstep';
 const BACKEND = 'src/pack/build_backend.py';
+const SINGLE = 'docs/examples/python/flockstep.py';
 const STRICT = ['--strict', '--cache-dir=/dev/null'];
-const LINTED = [STARTER, PACKAGE, BACKEND, 'bench', 'test/process/python'];
+const LINTED = [STARTER, PACKAGE, SINGLE, BACKEND, 'bench', 'test/process/python'];
 const CHECKS = [
   ['flake8', 'the product, its tests and benchmarks', ['--max-line-length=100', ...LINTED]],
   ['mypy', 'the starter', [...STRICT, '--python-version=3.8', STARTER]],
   ['mypy', 'the package', [...STRICT, '--python-version=3.9', PACKAGE, BACKEND]],
+  ['mypy', 'the single file', [...STRICT, '--python-version=3.9', SINGLE]],
 ] as const;
 
 for (const [checker, what, words] of CHECKS)
@@ -24,9 +27,9 @@ for (const [checker, what, words] of CHECKS)
     assert.equal(run.status, 0, `${run.stdout}${run.stderr}`);
   });
 
-test('the single file is a copy of the package’s master', () => {
-  const read = (path: string): string => readFileSync(join(projectRoot, path), 'utf8');
-  assert.equal(read('docs/examples/python/flockstep.py'), read(`${PACKAGE}/_master.py`));
+test('the single file agrees with the package’s master (npm run generate:docs)', () => {
+  const joined = singlePythonFile(join(projectRoot, PACKAGE));
+  assert.equal(readFileSync(join(projectRoot, SINGLE), 'utf8'), joined);
 });
 
 test('the text of the starter, which is on its command line, matches no kill by our name', () => {

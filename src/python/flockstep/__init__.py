@@ -9,16 +9,20 @@
 from ._errors import BrokenExecutor, CallFailed, ResumeWarning
 from ._executor import Executor
 from ._job import Job, open
-from ._master import FlockstepError, Item, Message
+from ._master import Communicator, FlockstepError, Group, Item, Journal, Marked, Message
 from ._runtime_command import Master
 
 __all__ = [
     "BrokenExecutor",
     "CallFailed",
+    "Communicator",
     "Executor",
     "FlockstepError",
+    "Group",
     "Item",
     "Job",
+    "Journal",
+    "Marked",
     "Master",
     "Message",
     "ResumeWarning",

@@ -12,110 +12,69 @@ FlockstepError with a code of docs/reference/errors.md.
 from __future__ import annotations
 
 import atexit
-import base64
-import contextlib
 import functools
-import itertools
-import json
 import os
-import queue
-import subprocess
 import sys
 import threading
 import traceback
-from typing import Any, Callable, Dict, Iterator, Mapping, NamedTuple, Sequence, TypeVar
+from typing import Any, Callable, Iterator, Mapping, Sequence, TypeVar
 
-_Json = Dict[str, Any]
+from ._collectives import Collectives, Group
+from ._flockstep_error import FlockstepError
+from ._items import Item, Items, base64_of, failure_of
+from ._lines import Lines, in_background
+from ._messages import Communicator, Message, Messages, Place
+from ._pack import Json
+from ._procedures import Journal, Marked, Procedure, effect_class_of, response_to
+from ._transfer import Transfer
+
+__all__ = [
+    "Communicator", "FlockstepError", "Group", "Item", "Journal", "Marked", "Master", "Message"
+]
+
 _T = TypeVar("_T")
 _Self = TypeVar("_Self", bound="Master")
 
-_CONTENT_BYTES_MAX = 1024 * 1024
-# Two such texts fit a line, even if each character is escaped.
-_DETAILS_CHARACTERS_MAX = 64 * 1024
-# The agent rejects a line when it reads it, so only recent lines can still get an error.
-_LINES_REMEMBERED = 1024
 
+class Master(Messages):
+    """One member. `serve` maps names to a Journal, a Marked or a function (arguments, source).
 
-class Message(NamedTuple):
-    source: int
-    tag: int
-    data: Any
-
-
-class FlockstepError(Exception):
-    def __init__(self, code: str, text: str, reason: str | None = None) -> None:
-        super().__init__(f"{text} [{code}]")
-        self.code, self.text, self.reason = code, text, reason
-
-    def __reduce__(self) -> tuple[Any, ...]:
-        return type(self), (self.code, self.text, self.reason)
-
-
-class Item:
-    """A claimed input. One of complete, fail and release ends it, and returns the outcome."""
-
-    def __init__(self, master: Master, message: _Json) -> None:
-        self.id: str = message["item"]
-        self.token: int = message["token"]
-        self.name: str | None = message["name"]
-        self.path: str = message["path"]
-        # The files that are left in this directory are published with the result.
-        self.out: str = message["out"]
-        self._master = master
-        self._key = ("item", self.id, self.token)
-        self._thread = threading.current_thread()
-
-    def read(self) -> bytes:
-        with open(self.path, "rb") as file:
-            return file.read()
-
-    def complete(self, stdout: bytes | str = b"", exit_status: int = 0) -> str:
-        return self._end(type="complete", exitStatus=exit_status, stdoutBase64=_base64(stdout))
-
-    def fail(self, reason: object) -> str:
-        """The traceback of an exception, or a long reason, is stored as the standard error."""
-        return self._end(**_failure(str(reason), reason))
-
-    def release(self) -> str:
-        return self._end(type="release")
-
-    def _end(self, **request: Any) -> str:
-        settled = self._master._wait(self._key, item=self.id, token=self.token, **request)
-        return str(settled["outcome"])
-
-
-class Master:
-    """One member. `serve` maps names to functions (arguments, source) -> dict."""
+    `rank`, `size` and `members` change when members join or leave. `id` never changes.
+    """
 
     def __init__(
         self,
         dir: str | os.PathLike[str],
         output: str | os.PathLike[str],
         command: Sequence[str] = ("flockstep",),
-        serve: Mapping[str, Callable[[_Json, str], _Json]] | None = None,
+        serve: Mapping[str, Procedure] | None = None,
         effect: str = "none",
-        on_event: Callable[[_Json], object] | None = None,
+        on_event: Callable[[Json], object] | None = None,
         **options: object,
     ) -> None:
+        self.id = ""
         self.rank, self.size, self.view = 0, 1, 0
+        self.members: tuple[str, ...] = ()
         self.generation: str | None = None
         self.exit_code: int | None = None
-        self.error: _Json | None = None
+        self.error: Json | None = None
+        # The reader replaces it whole, so an operation gets a rank and the view that it belongs to.
+        self._place = Place(self.rank, self.size, self.view, self.members)
         self._serve, self._on_event = serve or {}, on_event
-        self._pid, self._line, self._ids = os.getpid(), 0, itertools.count(1)
-        # The reader never takes `_writing`, because a write may wait until it has read.
-        self._lock, self._writing = threading.RLock(), threading.RLock()
-        self._gone: FlockstepError | None = None
         self._held: dict[object, Item] = {}
-        self._items: queue.SimpleQueue[Any] = queue.SimpleQueue()
-        opened: queue.SimpleQueue[Any] = queue.SimpleQueue()
-        self._waiting: dict[object, queue.SimpleQueue[Any]] = {"open": opened}
-        self._start([*command, "agent", *_flags({"dir": dir, "output": output, **options})])
+        words = [*command, "agent", *_flags({"dir": dir, "output": output, **options})]
+        self._lines = lines = Lines(words, self._take, self._announce)
+        Messages.__init__(self, Transfer(lines), None)
+        self._collectives = Collectives(lines, self._transfer)
+        _watch_program()
+        _open_masters.add(self)
+        lines.listen()
         try:
-            self._say(opened, type="hello", v=1)
-            for procedure in self._serve:
-                self._say(opened, type="serve", procedure=procedure, effect=effect)
-            self._wait(opened, type="join")
+            lines.say(lines.opened, type="hello", v=1, readsPacked=True)
+            for name, procedure in self._serve.items():
+                kind = effect_class_of(procedure, effect)
+                lines.say(lines.opened, type="serve", procedure=name, effect=kind)
+            lines.wait(lines.opened, type="join")
         except BaseException:
             self.close()
             raise
@@ -135,19 +94,20 @@ class Master:
 
     def claim(self) -> Item | None:
         """The next item; None once the job is over or was left."""
-        answer = self._say(self._items, type="claim", count=1).get()
+        answer = self._lines.say(self._lines.items, type="claim", count=1).get()
         if isinstance(answer, dict):
             item = Item(self, answer)
             self._held[item._key] = item
             return item
-        if answer is self._gone:
-            self._items.put(answer)  # Other threads may wait too.
+        if answer is self._lines.gone:
+            self._lines.items.put(answer)  # Other threads may wait too.
         if answer.code != "E_INTERRUPTED":
             raise answer
         return None
 
     def items(self) -> Iterator[Item]:
-        return iter(self.claim, None)
+        """If a loop is left early, its item must end within 5 s, or the attempt fails."""
+        return Items(self.claim)
 
     def publish(
         self,
@@ -156,45 +116,73 @@ class Master:
         path: str | os.PathLike[str] | None = None,
     ) -> bool:
         """Adds an input. Returns False if the job has this content already."""
-        source: _Json = {}
+        source: Json = {}
         if path is not None:
             source["path"] = os.path.abspath(path)
         elif content is not None:
-            source["contentBase64"] = _base64(content)
-        return bool(self._ask(type="publish", name=name, **source)["added"])
+            source["contentBase64"] = base64_of(content)
+        return bool(self._lines.ask(type="publish", name=name, **source)["added"])
 
     def hold(self, on: bool | None) -> None:
         """True: the job must not end yet. False: it may. None: it may while a claim waits."""
-        self._say(None, type="hold", on=on)
+        self._lines.say(None, type="hold", on=on)
 
     def leave(self) -> None:
         """Ends this member. The items that it holds may still be completed."""
-        self._say(None, type="leave")
+        self._lines.say(None, type="leave", finished=True)
 
     def stop(self, kind: str = "drain") -> None:
         """Ends the whole job. The kind "now" also takes back the items that members hold."""
-        self._say(None, type="stop", kind=kind)
+        self._lines.say(None, type="stop", kind=kind)
 
     def call(
-        self, peer: int | str, procedure: str, arguments: _Json, deadline: float | None = None
-    ) -> _Json:
-        return self._ask(deadline, type="call", peer=peer, procedure=procedure, arguments=arguments)
+        self, peer: int | str, procedure: str, arguments: Any, deadline: float | None = None
+    ) -> Json:
+        """Calls a member by its rank or id. The answer has `outcome`, `ok`, `text` and `result`."""
+        fields = self._transfer.fields("arguments", arguments)
+        answer = self._transfer.ask(deadline, type="call", peer=peer, procedure=procedure, **fields)
+        result = self._transfer.value(answer, "result")
+        told = {key: value for key, value in answer.items() if key not in ("packed", "receipt")}
+        return {**told, "result": result}
 
     def exchange(
         self, payload: Any = None, deadline: float | None = None, kind: str = "exchange"
     ) -> list[Any]:
         """Gives every member the payloads of all members, by rank."""
-        return list(self._ask(deadline, type="exchange", kind=kind, payload=payload)["payloads"])
+        return self._round(kind, self._place, None, deadline, payload)
 
     def barrier(self, deadline: float | None = None, kind: str = "barrier") -> list[Any]:
         return self.exchange(None, deadline, kind)
 
     def broadcast(self, value: Any, root: int = 0, deadline: float | None = None) -> Any:
-        return self.exchange(value if self.rank == root else None, deadline, "broadcast")[root]
+        """Gives every member the value of the member `root`."""
+        place = self._place
+        is_root = place.rank == root
+        payloads = self._round("broadcast", place, root, deadline, value if is_root else None)
+        return value if is_root else payloads[root]
 
     def gather(self, value: _T, root: int = 0, deadline: float | None = None) -> list[_T] | None:
-        values = self.exchange(value, deadline, "gather")
-        return values if self.rank == root else None
+        """Gives the member `root` the values of all members, by rank, and the others None."""
+        place = self._place
+        values = self._round("gather", place, root, deadline, value)
+        return values if place.rank == root else None
+
+    def scatter(
+        self, values: Sequence[_T] | None, root: int = 0, deadline: float | None = None
+    ) -> _T:
+        """Gives each member one of the values of the member `root`, by rank."""
+        place = self._place
+
+        def contribute() -> Json:
+            if place.rank != root:
+                return {}
+            if values is None or isinstance(values, Mapping) or len(values) != place.size:
+                text = f"the root of a scatter needs a list of {place.size} values, one a member"
+                raise FlockstepError("E_USAGE", text)
+            return {"shares": self._transfer.shares(values)}
+
+        share: _T = self._collectives.run("scatter", place.view, root, deadline, contribute)[root]
+        return share
 
     def allreduce(
         self, value: _T, reducer: Callable[[_T, _T], _T], deadline: float | None = None
@@ -202,103 +190,41 @@ class Master:
         values: list[_T] = self.exchange(value, deadline, "allreduce")
         return functools.reduce(reducer, values)
 
-    def send(self, to: int, tag: int, data: Any, deadline: float | None = None) -> None:
-        packed = {"base64": _base64(data)} if isinstance(data, bytes) else {"json": data}
-        self._ask(deadline, type="send", to=to, tag=tag, data=packed)
+    def recover(self, deadline: float | None = None) -> Group:
+        """Forms the group anew after a collective has failed. All members must call it."""
+        return self._collectives.recover(deadline)
 
-    def receive(
-        self, source: int | None = None, tag: int | None = None, deadline: float | None = None
-    ) -> Message:
-        answer = self._ask(deadline, type="receive", **{"from": source, "tag": tag})
-        packed = answer["data"]
-        data = base64.b64decode(packed["base64"]) if "base64" in packed else packed["json"]
-        return Message(answer["from"], answer["tag"], data)
+    def communicator(self) -> Communicator:
+        """Sends and receives with the current ranks, also after other members have left."""
+        return Communicator(self._transfer, self._place)
 
-    def probe(self, source: int | None = None, tag: int | None = None) -> Any:
-        return self._ask(None, type="probe", **{"from": source, "tag": tag})["message"]
-
-    def _start(self, words: Sequence[str]) -> None:
-        # A terminal's interrupt is for this program, so the agent gets a session of its own.
-        # The pipes have no buffers, whose data and locks a forked child would inherit.
-        self._agent = subprocess.Popen(
-            words, bufsize=0, stdin=subprocess.PIPE, stdout=subprocess.PIPE, start_new_session=True
-        )
-        assert self._agent.stdin is not None and self._agent.stdout is not None
-        self._input, self._output = self._agent.stdin, self._agent.stdout
-        _watch_program()
-        _open_masters.add(self)
-        self._reader = threading.Thread(target=self._read, daemon=True)
-        self._reader.start()
+    def _round(
+        self, kind: str, place: Place, root: int | None, deadline: float | None, value: object
+    ) -> list[Any]:
+        contribute = functools.partial(self._transfer.fields, "payload", value)
+        return self._collectives.run(kind, place.view, root, deadline, contribute)
 
     def _close(self, error: BaseException | None, timeout: float | None = 60) -> int:
-        if os.getpid() != self._pid:
+        if os.getpid() != self._lines.pid:
             return 0
+        is_finished = error is None or (isinstance(error, SystemExit) and error.code in (None, 0))
         # A process that C code has forked may keep the pipe open, so closing it is not enough.
-        self.leave()
+        self._lines.say(None, type="leave", finished=is_finished)
         self._abandon(list(self._held.values()), error)
-        with self._writing:
-            self._input.close()
-        _open_masters.discard(self)
-        self._reader.join(timeout)
-        return self._agent.wait(timeout)
+        try:
+            return self._lines.close(timeout)
+        finally:
+            _open_masters.discard(self)
 
     def _abandon(self, items: Sequence[Item], error: BaseException | None) -> None:
         """KeyboardInterrupt and SystemExit are no Exception, and no fault of an item."""
-        request: _Json = {"type": "release"}
+        request: Json = {"type": "release"}
         if isinstance(error, Exception):
-            request = _failure(f"{type(error).__name__}: {error}", error)
+            request = failure_of(f"{type(error).__name__}: {error}", error)
         for item in items:
-            self._say(None, item=item.id, token=item.token, **request)
+            self._lines.say(None, item=item.id, token=item.token, **request)
 
-    def _ask(self, deadline: float | None = None, **request: Any) -> _Json:
-        number = next(self._ids)
-        limit = None if deadline is None else int(deadline * 1000)
-        return self._wait(("id", number), id=number, deadlineMs=limit, **request)
-
-    def _wait(self, key: object, **request: Any) -> _Json:
-        answer: _Json | FlockstepError = self._say(key, **request).get()
-        if isinstance(answer, FlockstepError):
-            raise answer
-        return answer
-
-    def _say(self, key: object, **request: Any) -> queue.SimpleQueue[Any]:
-        """Returns the queue of the answer. `key` identifies the answer, or is that queue."""
-        if os.getpid() != self._pid:
-            raise FlockstepError("E_USAGE", "a forked child cannot use the Master of its parent")
-        line = memoryview(_line_of(request))
-        answer = key if isinstance(key, queue.SimpleQueue) else queue.SimpleQueue()
-        with self._writing:
-            with self._lock:
-                if isinstance(key, tuple):
-                    answer = self._waiting.setdefault(key, answer)
-                self._line += 1
-                self._waiting[("line", self._line)] = answer
-                self._waiting.pop(("line", self._line - _LINES_REMEMBERED), None)
-                if self._gone is not None:
-                    answer.put(self._gone)
-            # If the agent has ended, the reader says so to all who wait.
-            with contextlib.suppress(OSError, ValueError):
-                while line:
-                    line = line[self._input.write(line):]
-        return answer
-
-    def _read(self) -> None:
-        rest = b""
-        while chunk := self._output.read(64 * 1024):
-            *lines, rest = (rest + chunk).split(b"\n")
-            for message in map(json.loads, lines):
-                with self._lock:
-                    self._take(message)
-                self._announce(message)
-        self._output.close()
-        with self._lock:
-            code = "E_CONTROL" if self.exit_code is None else "E_INTERRUPTED"
-            end = self.error or {"code": code, "message": "the agent has ended"}
-            self._gone = FlockstepError(end["code"], end["message"])
-            for answer in {*self._waiting.values(), self._items}:
-                answer.put(self._gone)
-
-    def _announce(self, message: _Json) -> None:
+    def _announce(self, message: Json) -> None:
         """The reader must outlive a failing listener, because every answer depends on it."""
         try:
             if self._on_event is not None:
@@ -306,36 +232,28 @@ class Master:
         except Exception:
             traceback.print_exc()
 
-    def _take(self, message: _Json) -> None:
+    def _take(self, message: Json) -> None:
         kind = message["type"]
-        lease = ("item", message.get("item"), message.get("token"))
-        place = ("rank", "size", "view", "generation")
-        vars(self).update({name: message[name] for name in place if name in message})
-        if kind in ("settled", "revoked"):
-            self._held.pop(lease, None)
-        if kind == "request":
-            threading.Thread(target=self._respond, args=(message,), daemon=True).start()
-        elif kind == "item":
-            self._items.put(message)
+        if kind in ("joined", "view"):
+            members = tuple(message["members"])
+            self._place = Place(message["rank"], message["size"], message["view"], members)
+            vars(self).update(self._place._asdict())
+            if kind == "joined":
+                self.id = members[self.rank]
+        elif kind in ("qualified", "renewed"):
+            self.generation = message["generation"]
+        elif kind == "open":
+            self._transfer.prefix = message["valuePrefix"]
+        elif kind in ("settled", "revoked"):
+            self._held.pop(("item", message["item"], message["token"]), None)
+        elif kind == "request":
+            in_background(self._respond, message)
         elif kind == "ended":
             self.exit_code, self.error = message["exitCode"], message["error"]
-        else:
-            keys = {"error": ("line", message.get("line")), "open": "open", "settled": lease}
-            answer = self._waiting.pop(keys.get(kind, ("id", message.get("id"))), None)
-            if answer is not None and "code" in message:
-                answer.put(FlockstepError(message["code"], message["text"], message.get("reason")))
-            elif answer is not None:
-                answer.put(message)
 
-    def _respond(self, request: _Json) -> None:
-        try:
-            result = self._serve[request["procedure"]](request["arguments"], request["from"])
-            if result is not None and not isinstance(result, dict):
-                raise TypeError(f"{request['procedure']} must return a dict")
-            self._say(None, type="respond", id=request["id"], ok=True, result=result)
-        except Exception as error:
-            text = _without_middle(str(error), 512)
-            self._say(None, type="respond", id=request["id"], ok=False, text=text)
+    def _respond(self, request: Json) -> None:
+        response = response_to(request, self._serve[request["procedure"]], self._transfer)
+        self._lines.say(None, type="respond", id=request["id"], **response)
 
 
 _open_masters: set[Master] = set()
@@ -348,9 +266,7 @@ def _watch_program() -> None:
 
     def after_fork() -> None:
         while _open_masters:
-            master = _open_masters.pop()
-            master._input.close()
-            master._output.close()
+            _open_masters.pop()._lines.close_in_child()
 
     def after_thread(failure: threading.ExceptHookArgs) -> None:
         for master in list(_open_masters):
@@ -375,36 +291,3 @@ def _flags(options: Mapping[str, object]) -> Iterator[str]:
             yield "--" + name.replace("_", "-")
             if value is not True:
                 yield str(value)
-
-
-def _line_of(request: _Json) -> bytes:
-    """Refuses what is no JSON here, because the agent ends after too many invalid lines."""
-    nullable = ("payload", "on", "name")
-    given = {key: value for key, value in request.items() if value is not None or key in nullable}
-    try:
-        return json.dumps(given, allow_nan=False, ensure_ascii=False).encode() + b"\n"
-    except ValueError as error:
-        raise FlockstepError("E_USAGE", f"{request['type']}: {error}") from None
-
-
-def _failure(reason: str, error: object) -> _Json:
-    request = {"type": "complete", "failed": _without_middle(reason, _DETAILS_CHARACTERS_MAX)}
-    if isinstance(error, BaseException):
-        lines = traceback.format_exception(type(error), error, error.__traceback__)
-        request["stderr"] = _without_middle("".join(lines), _DETAILS_CHARACTERS_MAX)
-    return request
-
-
-def _without_middle(text: str, limit: int) -> str:
-    """A traceback ends with its cause. The result has only characters that a record can hold."""
-    cut = " [...] "
-    half = (limit - len(cut)) // 2
-    text = text.encode(errors="backslashreplace").decode().replace("\0", "?")
-    return text if len(text) <= limit else text[:half] + cut + text[-half:]
-
-
-def _base64(content: bytes | str) -> str:
-    data = content.encode() if isinstance(content, str) else content
-    if len(data) > _CONTENT_BYTES_MAX:
-        raise FlockstepError("E_USAGE", f"{len(data)} bytes are more than 1 MiB: use a file")
-    return base64.b64encode(data).decode()

@@ -1,0 +1,68 @@
+"""Messages from one member to another."""
+from __future__ import annotations
+
+import base64
+from typing import Any, NamedTuple
+
+from ._transfer import Transfer
+
+_BASE64_BYTES_MAX = 24 * 1024
+
+
+class _MessageFields(NamedTuple):
+    source: int
+    tag: int
+    data: Any
+
+
+class Message(_MessageFields):
+    """`source` is -1 if the sender has left and has no rank. `sender` is always its id."""
+
+    sender = ""
+
+
+class Place(NamedTuple):
+    rank: int
+    size: int
+    view: int
+    members: tuple[str, ...]
+
+
+class Messages:
+    """A member is given by its id, or by its rank in `view`. None is the current view."""
+
+    def __init__(self, transfer: Transfer, view: int | None) -> None:
+        self._transfer, self._view = transfer, view
+
+    def send(self, to: int | str, tag: int, data: Any, deadline: float | None = None) -> None:
+        """Returns when the message is in the receiver's inbox."""
+        if isinstance(data, bytes) and len(data) <= _BASE64_BYTES_MAX:
+            fields = {"data": {"base64": base64.b64encode(data).decode()}}
+        else:
+            fields = self._transfer.fields("data", data, wrapper="json")
+        self._transfer.ask(deadline, type="send", to=to, tag=tag, view=self._view, **fields)
+
+    def receive(
+        self, source: int | str | None = None, tag: int | None = None, deadline: float | None = None
+    ) -> Message:
+        """Waits for the first message that fits. None fits every source, or every tag."""
+        wanted = {"from": source, "tag": tag, "view": self._view}
+        answer = self._transfer.ask(deadline, type="receive", **wanted)
+        wrapped = self._transfer.value(answer, "data")
+        data = base64.b64decode(wrapped["base64"]) if "base64" in wrapped else wrapped.get("json")
+        message = Message(answer["from"], answer["tag"], data)
+        message.sender = answer["sender"]
+        return message
+
+    def probe(self, source: int | str | None = None, tag: int | None = None) -> Any:
+        """A dict with `from`, `tag` and `bytes` of the first message that fits, or None."""
+        wanted = {"from": source, "tag": tag, "view": self._view}
+        return self._transfer.ask(None, type="probe", **wanted)["message"]
+
+
+class Communicator(Messages):
+    """Sends and receives with the ranks of one moment, which stay when members leave or join."""
+
+    def __init__(self, transfer: Transfer, place: Place) -> None:
+        super().__init__(transfer, place.view)
+        self.rank, self.size, self.members = place.rank, place.size, place.members

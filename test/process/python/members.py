@@ -1,0 +1,189 @@
+"""The Python members of python-group.test.ts. Usage: members.py PROGRAM PLAN."""
+import array
+import json
+import operator
+import os
+import signal
+import sys
+import threading
+import time
+
+import flockstep
+
+
+def member(**more):
+    return flockstep.Master("coordination", "out", **json.loads(sys.argv[2]), **more)
+
+
+def failure_of(function, *arguments):
+    try:
+        value = function(*arguments)
+    except flockstep.FlockstepError as error:
+        return error.code, error.reason
+    raise AssertionError(f"{function.__name__} has returned {value!r}")
+
+
+def check(got, expected):
+    assert repr(got) == repr(expected), repr(got)[:1000]
+
+
+def beside_typescript():
+    import numpy
+
+    def fail(_arguments, _source):
+        raise ValueError("not today")
+
+    with member(serve={"sumOf": lambda numbers, _: numbers.sum(), "always_fails": fail}) as m:
+        ramp = numpy.arange(2_500_000, dtype="float64")
+        assert (m.allreduce(ramp, operator.add) == ramp + 0.5).all()
+        check(m.scatter([ramp[:6].reshape(2, 3), ramp[:9000]]).shape, (2, 3))
+        check(m.scatter(None, root=1), {"share": b"\0"})
+        m.send(m.members[1], 1, {"ramp": ramp[::2]})
+        message = m.receive()
+        assert message == (1, 2, bytes(100_000)) and message.sender == m.members[1]
+        answer = m.call(1, "twice", {"numbers": ramp[:9000]})
+        assert (answer["result"] == 2 * ramp[:9000]).all()
+        m.barrier()
+
+
+def survive():
+    with member() as m:
+        members, fixed = m.members, m.communicator()
+        check(m.allreduce(1000, operator.add), 3000)
+        if m.rank == 1:
+            m.send(2, 0, "last words")
+            os.kill(os.getpid(), signal.SIGKILL)
+        while m.size == 3:
+            time.sleep(0.02)
+        check(failure_of(m.allreduce, 1000, operator.add), ("E_EXCHANGE", "view"))
+        group = m.recover()
+        check(group[:3], (fixed.rank // 2, 2, members[::2]))
+        check(([gone[:2] for gone in group.gone], group.joined), ([(members[1], 1)], ()))
+        check((m.id, m.allreduce(1000, operator.add)), (members[fixed.rank], 2000))
+        if fixed.rank == 0:
+            fixed.send(2, 0, (1.0,))
+        else:
+            check([fixed.receive(source).data for source in (1, 0)], ["last words", (1.0,)])
+        m.barrier()
+
+
+def fail_rounds():
+    with member() as m:
+        refusal = failure_of(m.gather, [{1}, 1][m.rank])
+        check(refusal[0], ["E_USAGE", "E_EXCHANGE"][m.rank])
+        check(failure_of(m.barrier), ("E_EXCHANGE", "broken"))
+        check(m.recover().gone, ())
+        if m.rank == 0:
+            for waits in (m.receive, m.barrier):
+                interrupt(waits)
+            m.send(1, 0, "interrupted")
+            check(m.receive(deadline=60).data, "for the second receive")
+        else:
+            m.receive()
+            m.send(0, 0, "for the second receive")
+        check(failure_of(m.barrier)[0], "E_EXCHANGE")
+        m.recover()
+        sent = {"b": 1, "a": [2.0, {3: None}]}
+        check(m.exchange(sent), [sent, sent])
+        check(m.exchange({"b": 1, "a": 2}), [{"b": 1, "a": 2}] * 2)
+
+
+def finish():
+    with member() as m:
+        fixed = m.communicator()
+        m.barrier()
+        if fixed.rank == 3:
+            sys.exit(0)
+        if fixed.rank == 2:
+            fixed.receive(0)
+            sys.exit(3)
+        while m.size == 4:
+            time.sleep(0.02)
+        if fixed.rank == 1:
+            fixed.receive(0)
+            return
+        check(failure_of(fixed.receive, None, None, 1), ("E_EXCHANGE", "deadline"))
+        fixed.send(2, 0, None)
+        check(failure_of(fixed.receive, None, None, 60), ("E_EXCHANGE", "view"))
+        fixed.send(1, 0, None)
+
+
+def interrupt(waits):
+    """Presses Ctrl-C once the main thread waits for the agent's answer."""
+    main = threading.get_ident()
+
+    def press():
+        while "answers" not in sys._current_frames()[main].f_locals:
+            time.sleep(0.01)
+        signal.pthread_kill(main, signal.SIGINT)
+
+    signal.signal(signal.SIGINT, signal.default_int_handler)
+    threading.Thread(target=press).start()
+    try:
+        waits()
+    except KeyboardInterrupt:
+        return
+    raise AssertionError("the wait has ended by itself")
+
+
+def beside_release():
+    """Runs with the released single file too."""
+    with member(serve={"echo": lambda arguments, _: arguments}) as m:
+        other = 1 - m.rank
+        assert m.allreduce(1.0, operator.add) == 2
+        check([m.broadcast(m.rank, root) for root in (0, 1)], [0, 1])
+        gathered = m.gather((m.rank, {1: 2}))
+        check(json.dumps(gathered), ['[[0, {"1": 2}], [1, {"1": 2}]]', "null"][m.rank])
+        for data in (b"\0\xff", {"mean": 2.0}):
+            m.send(other, 0, data)
+            assert m.receive(other).data == data
+        assert m.call(other, "echo", {"x": 1.0})["result"] == {"x": 1}
+        m.barrier()
+
+
+def keep_effects():
+    def take(tickets, arguments, _source):
+        tickets.append(arguments["name"])
+        return len(tickets), tickets
+
+    def write(text, mark):
+        with open(f"mark-{mark}", "w") as file:
+            file.write(text)
+
+    def is_written(text, mark):
+        return text == "noted before" or os.path.exists(f"mark-{mark}")
+
+    note = flockstep.Marked(lambda text, _: (array.array("b", [1]), text), write, is_written)
+    with member(serve={"take": flockstep.Journal([], take), "note": note}) as m:
+        tickets = [m.call(m.id, "take", {"name": name})["result"] for name in "ab"]
+        for text in ("noted", "noted before"):
+            check(m.call(0, "note", text)["result"], array.array("b", [1]))
+        check(m.call(0, "take", {"name": b"no JSON"})["ok"], False)
+        print(tickets)
+
+
+def leave_loop():
+    with member(max_attempts=2) as m:
+        m.publish("a", "1")
+        try:
+            for item in m.items():
+                raise ValueError
+        except ValueError:
+            pass
+        check([(item.token, item.complete()) for item in m.items()], [(2, "published")])
+
+
+def fail_fast():
+    with member(fail_fast=True) as m:
+        check(m.exchange(int(os.environ["OMPI_COMM_WORLD_RANK"])), [0, 1])
+        if m.rank == 1:
+            while not os.path.exists("exchanged"):
+                time.sleep(0.02)
+            os.kill(os.getpid(), signal.SIGKILL)
+        os.mkdir("exchanged")
+        while m.exit_code is None and m.size == 2:
+            time.sleep(0.02)
+        check((m.exit_code, m.size), (75, 2))
+
+
+globals()[sys.argv[1]]()
