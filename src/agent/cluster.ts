@@ -86,7 +86,8 @@ export interface Recovery {
  * await using cluster = await join({ dir: 'job', output: 'out', create: true });
  * const largest = await cluster.allreduce(cluster.rank, Math.max);
  */
-export class Cluster<P = never> {
+// oxlint-disable-next-line typescript/no-explicit-any -- Only `any` lets every typed member be a `Cluster`.
+export class Cluster<P = any> {
   /** This member's position among the current members. It shifts when one of a lower rank is gone. */
   rank = 0;
   /** The current number of members. */
