@@ -81,13 +81,15 @@ const parallel = (jobs: number): Contestant => ({
 const PEER_COMMANDS = fileURLToPath(new URL('../../bench/peer-commands.py', import.meta.url));
 
 /**
- * The arguments of `unshare` that run Python in a network with only a loopback interface, because
- * TaskVine listens on all interfaces. No process outlives that Python.
+ * The arguments of `unshare` that run a program in a network with only a loopback interface. No
+ * process outlives that program.
  */
-export const ISOLATED_PYTHON = [
+export const ISOLATED = [
   ...['--map-root-user', '--net', '--pid', '--kill-child', '--mount-proc'],
-  ...['sh', '-c', 'ip link set lo up && python3 "$@"', 'sh'],
+  ...['sh', '-c', 'ip link set lo up && "$@"', 'sh'],
 ];
+/** TaskVine listens on all interfaces. */
+export const ISOLATED_PYTHON = [...ISOLATED, 'python3'];
 
 const pythonPeer = (tool: string, module: string): Contestant => ({
   name: `${tool}, 2 workers`,

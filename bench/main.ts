@@ -13,14 +13,18 @@ import { format, resolveConfig } from 'prettier';
 import { mountOf } from '../src/fs/mount/mount.ts';
 import { benchBusy } from './busy.ts';
 import { benchFiles } from './files.ts';
+import { benchGroup } from './group.ts';
 import { benchIdle } from './idle.ts';
 import { benchItems } from './items.ts';
 import { benchLarge } from './large.ts';
+import { benchOperations } from './operations.ts';
 import {
   busyText,
+  groupText,
   idleText,
   itemsText,
   largeText,
+  operationsText,
   pipelineText,
   pythonText,
   type BenchRecord,
@@ -41,6 +45,8 @@ const NAMES = [
   'pipeline',
   'open',
   'done',
+  'group',
+  'operations',
 ] as const;
 const SCHEMA = 'flockstep-bench-v2';
 
@@ -154,4 +160,12 @@ if (isWanted('pipeline')) {
 for (const kind of (['open', 'done'] as const).filter(isWanted)) {
   const part = { ...where, ...(await benchLarge(kind, options)) };
   await tell({ schema: SCHEMA, [kind]: part }, largeText(part));
+}
+if (isWanted('group')) {
+  const group = { ...where, ...(await benchGroup(options)) };
+  await tell({ schema: SCHEMA, group }, groupText(group));
+}
+if (isWanted('operations')) {
+  const operations = { ...where, fileSystem: 'NFS 4.2', ...(await benchOperations()) };
+  await tell({ schema: SCHEMA, operations }, operationsText(operations));
 }

@@ -1,8 +1,10 @@
 /** Renders docs/benchmarks.json: the tables of docs/performance.md and the figures in the README. */
 import { COMMANDS, FEW, type ItemsPart } from './items.ts';
 import type { BusyPart } from './busy.ts';
+import { GROUP_OPERATIONS, type GroupPart } from './group.ts';
 import type { IdlePart } from './idle.ts';
 import type { LargePart } from './large.ts';
+import type { OperationsPart } from './operations.ts';
 import type { PipelinePart } from './pipeline.ts';
 import type { PythonPart } from './python.ts';
 
@@ -27,6 +29,8 @@ export interface BenchRecord {
   readonly pipeline?: PipelinePart & Where;
   readonly open?: LargePart & Where;
   readonly done?: LargePart & Where;
+  readonly group?: GroupPart & Where;
+  readonly operations?: OperationsPart & Where;
 }
 
 /** Three significant digits; large figures whole. */
@@ -147,6 +151,53 @@ export const pipelineText = (part: PipelinePart & Where): string =>
     ...skippedText(part),
   ].join('\n\n');
 
+export const groupText = (part: GroupPart & Where): string => {
+  const rows = GROUP_OPERATIONS.flatMap((name) =>
+    part.rows.map(({ members, flockstep, bare, mpi }) => {
+      const key = `${name}Ms` as const;
+      const beside = (ms: number | undefined): string[] =>
+        ms === undefined ? ['', ''] : [figure(ms), figure(flockstep[key] / ms)];
+      return [
+        name === 'broadcast' ? `broadcast of ${part.bytes / 1e6} MB` : name,
+        `${members}`,
+        figure(flockstep[key]),
+        ...beside(bare[key]),
+        ...beside(mpi?.[key]),
+      ];
+    }),
+  );
+  const others = ['bare files', 'Open MPI'].flatMap((name) => [`${name}: ms`, `× ${name}`]);
+  const memory = (role: 'sender' | 'receiver'): string =>
+    figure(Math.max(...part.rows.map((row) => row.memory[role])));
+  return [
+    `${whereText(part)} Each time is the mean of ${part.rounds} operations (broadcasts: ${part.broadcasts}), ` +
+      `${part.runs === 1 ? 'from one run' : `and the median of ${part.runs} runs`}.`,
+    table(['operation', 'members', 'flockstep: ms', ...others], rows),
+    `A broadcast raises the peak memory of its sender by ${memory('sender')} × its size, ` +
+      `and that of a receiver by ${memory('receiver')} ×.`,
+    ...skippedText(part),
+  ].join('\n\n');
+};
+
+const PHASES = [
+  ['allreduce', 'one `allreduce` of two'],
+  ['call', 'one call from rank 1 to rank 0'],
+  ['waiting', 'a second while rank 1 waits in a barrier'],
+  ['idle', 'a second without any operation'],
+] as const;
+
+export const operationsText = (part: OperationsPart & Where): string => {
+  const rows = PHASES.map(([phase, name]) => {
+    const counts = part.members.map((member) => member[phase]);
+    const totals = counts.map(({ requests }) => Object.values(requests).reduce((a, b) => a + b, 0));
+    const ms = counts.at(-1)?.ms ?? null;
+    return [name, ...totals.map(figure), ms === null ? '' : figure(ms)];
+  });
+  const headings = ['requests for', 'rank 0', 'rank 1', 'ms'];
+  const tables = part.members.length === 0 ? [] : [table(headings, rows)];
+  return [whereText(part), ...tables, ...skippedText(part)].join('\n\n');
+};
+
 export const performanceBlocks = ({
   items,
   files,
@@ -158,6 +209,8 @@ export const performanceBlocks = ({
   pipeline,
   open,
   done,
+  group,
+  operations,
 }: BenchRecord): Record<string, string> => ({
   items: items === undefined ? 'Not measured.' : itemsText(items),
   files: files === undefined ? 'Not measured.' : idleText(files),
@@ -169,6 +222,8 @@ export const performanceBlocks = ({
   pipeline: pipeline === undefined ? 'Not measured.' : pipelineText(pipeline),
   open: open === undefined ? 'Not measured.' : largeText(open),
   done: done === undefined ? 'Not measured.' : largeText(done),
+  group: group === undefined ? 'Not measured.' : groupText(group),
+  operations: operations === undefined ? 'Not measured.' : operationsText(operations),
 });
 
 const BLOCK = /(<!-- generated:(\w+) -->).*?(<!-- end -->)/gs;

@@ -1,4 +1,4 @@
-/** Ends masters, and reads the processor time of processes from /proc. */
+/** Ends masters, and reads the processor time and the memory of processes from /proc. */
 import type { ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { readdirSync, readFileSync } from 'node:fs';
@@ -26,6 +26,13 @@ export const processorMsOfTree = (pid: number): number => {
   const fields = statOf(pid);
   const own = (Number(fields?.[11] ?? 0) + Number(fields?.[12] ?? 0)) * TICK_MS;
   return childrenOf(pid).reduce((sum, child) => sum + processorMsOfTree(child), own);
+};
+
+/** The resident bytes of a process and what it has started: now, or the sum of their peaks. */
+export const memoryOfTree = (pid: number, field: 'VmRSS' | 'VmHWM'): number => {
+  const status = readFileSync(`/proc/${pid}/status`, 'utf8');
+  const own = Number(new RegExp(`^${field}:\\s+(\\d+) kB`, 'm').exec(status)?.[1] ?? 0) * 1024;
+  return childrenOf(pid).reduce((sum, child) => sum + memoryOfTree(child, field), own);
 };
 
 const STOP_MS_MAX = 20_000;

@@ -82,13 +82,39 @@ if (isLong)
       assert.ok(processorSeconds > 0 && megabytes > 0 && firstRowSeconds > 0, name);
   });
 
+test('the shortest benchmark of a group has a time for each operation, or names what is skipped', async (t) => {
+  const json = join(temporaryDirectory(t), 'result.json');
+  await run(process.execPath, [main, '--short', '--only', 'group', '--json', json]);
+
+  const { group } = JSON.parse(readFileSync(json, 'utf8')) as BenchRecord;
+  const { flockstep, bare, mpi, memory } = group?.rows[0] ?? assert.fail('the part has no row');
+  assert.equal(mpi === null, group?.skipped.length === 1);
+  for (const times of [flockstep, bare, mpi ?? bare])
+    assert.equal(Object.values(times).filter((ms) => ms > 0).length, 4, JSON.stringify(times));
+  assert.ok(Number.isFinite(memory.sender) && Number.isFinite(memory.receiver));
+  if (mpi === null) t.skip(group?.skipped.join());
+});
+
+// This one boots three kernels.
+if (isLong)
+  test('the benchmark of NFS requests counts each phase on both clients, or names what is skipped', async (t) => {
+    const json = join(temporaryDirectory(t), 'result.json');
+    await run(process.execPath, [main, '--only', 'operations', '--json', json]);
+
+    const { operations } = JSON.parse(readFileSync(json, 'utf8')) as BenchRecord;
+    const { members = [], skipped = [] } = operations ?? {};
+    if (skipped.length > 0) return t.skip(skipped.join());
+    const phases = members.flatMap((member) => Object.values(member));
+    assert.equal(phases.filter(({ requests }) => (requests['WRITE'] ?? 0) > 0).length, 8);
+  });
+
 test('a part that is not there is refused in one line that names those that are', async () => {
   await assert.rejects(run(process.execPath, [main, '--only', 'control']), (error: Error) => {
     const { code, stderr } = error as Error & { code: number; stderr: string };
     assert.equal(code, 2);
     assert.equal(
       stderr,
-      'bench: there is no part control; there are items, files, space, idle, busy, python, resume, pipeline, open, done\n',
+      'bench: there is no part control; there are items, files, space, idle, busy, python, resume, pipeline, open, done, group, operations\n',
     );
     return true;
   });

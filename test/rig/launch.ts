@@ -8,7 +8,16 @@ import type { Found } from './records.ts';
 import { removeTree } from '../support/remove-tree.ts';
 
 export type Depth =
-  'short' | 'full' | 'latency' | 'calls' | 'items' | 'locks' | 'commands' | 'faults' | 'shell';
+  | 'short'
+  | 'full'
+  | 'latency'
+  | 'calls'
+  | 'items'
+  | 'locks'
+  | 'commands'
+  | 'operations'
+  | 'faults'
+  | 'shell';
 
 export interface Launched {
   /** 0 all held, 1 something did not or it could not be started, 130 interrupted. */

@@ -12,6 +12,7 @@ import type {
   Refusal,
 } from './scenarios.ts';
 import type { LockKindsRecord } from './lock-kinds.ts';
+import type { MemberCounts } from './operations-member.ts';
 
 /** docs/evidence/NAME.run.json; parts that a run did not look at stay as an earlier one left them. */
 export interface RunRecord {
@@ -52,6 +53,7 @@ export interface RunRecord {
 /** What a rig hands back: the parts that it looked at, or why there are none. */
 export interface Found extends Partial<RunRecord> {
   readonly failed?: string;
+  readonly operations?: readonly MemberCounts[];
   /** The last record of the product's own, byte for byte. */
   readonly evidence?: string;
 }

@@ -1,0 +1,20 @@
+/** The requests of a member on real NFS: a server and two clients, each a kernel of its own. */
+import assert from 'node:assert/strict';
+import { reasonToSkip } from '../test/rig/catalogue.ts';
+import { launchRig } from '../test/rig/launch.ts';
+import type { MemberCounts } from '../test/rig/operations-member.ts';
+import { nfs42 } from '../test/rig/systems/nfs.ts';
+
+export interface OperationsPart {
+  /** By rank; empty if the part was skipped. */
+  readonly members: readonly MemberCounts[];
+  readonly skipped: readonly string[];
+}
+
+export const benchOperations = async (): Promise<OperationsPart> => {
+  const reason = reasonToSkip(nfs42);
+  if (reason !== false) return { members: [], skipped: [`requests on NFS: ${reason}`] };
+  const { record } = await launchRig(nfs42.name, 'operations');
+  assert.ok(record?.operations !== undefined, record?.failed);
+  return { members: record.operations, skipped: [] };
+};
