@@ -93,6 +93,8 @@ export interface RegisterMailContext extends FoldersContext {
   readonly log: Log;
   /** False once this master may neither start work nor publish anything. */
   readonly mayAct: () => boolean;
+  /** True if reading a register needs no request to a server. Default: true. */
+  readonly readsQuickly?: () => boolean;
   /** Default: SERVING. */
   readonly pace?: () => MailPace;
 }
@@ -149,6 +151,7 @@ export class RegisterMail implements ReplierMail {
       isClosed: () => this.isClosed,
       hasCalls: () => this.posted.all.some(({ kind }) => kind === 'call'),
       idleMs: () => this.hastened(this.pace.pollMs),
+      readsQuickly: () => context.readsQuickly?.() ?? true,
     });
     context.own.setCallAnnouncer((roomBytes) => this.encodeBells(roomBytes), this.endpoint);
   }
@@ -243,8 +246,7 @@ export class RegisterMail implements ReplierMail {
     if (kind !== 'call' && !this.context.mayAct()) this.held.add(mail);
     this.waiting.expect();
     if (!isOwn && !this.senders.has(to)) this.outsideChangedAtMs = this.context.clock.now();
-    // The register is written once at the end of this turn, for all mail posted in it.
-    if (!isOwn) this.context.own.update({});
+    if (!isOwn) this.announce();
     else {
       this.waiting.note();
       this.context.wakeup.nudge();
@@ -326,6 +328,13 @@ export class RegisterMail implements ReplierMail {
 
   private get isStopped(): boolean {
     return this.isClosed || (!this.isOfMember && !this.context.mayAct());
+  }
+
+  /** The register is written once at the end of this turn, for all mail posted in it. */
+  private announce(): void {
+    const beganMs = this.context.clock.now();
+    this.context.own.update({});
+    queueMicrotask(() => this.waiting.wrote(beganMs));
   }
 
   private checkMayAct(): void {

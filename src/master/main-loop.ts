@@ -177,6 +177,9 @@ export class MainLoop {
     const { peers, options, rank } = membership;
     const mostMs = rank === 0 ? LISTING_MS : this.pace().pollMs;
     const expectedMs = [peers.nextLossMs(now, options.memberTtlMs) + 1, renewal?.dueAtMs ?? 0];
+    // Idle mail polls once per heartbeat. This loop wakes just after that, and need not poll again.
+    if (membership.control.calls !== undefined)
+      expectedMs.push(peers.polledAt + HEARTBEAT_MS + EARLY_MS);
     const untilMs = Math.min(
       now + Math.min(this.pollIntervalMs(now), mostMs),
       ...expectedMs.filter((atMs) => atMs > now),
@@ -243,25 +246,40 @@ export class MainLoop {
 
   /** Polls only when due, because a busy master is mostly woken by its own commands. */
   private async pollPeers(): Promise<void> {
-    const { membership, lifecycle } = this.context;
-    const { peers, ports, rank, options } = membership;
+    const { membership, lifecycle, hasCalls } = this.context;
+    const { peers, ports, options } = membership;
     const now = ports.clock.now();
     this.updateBackoff(now);
-    const isDue = now - this.polledAtMs >= this.pollIntervalMs(now) - EARLY_MS;
+    // Each call of this master to itself wakes the loop, and is no reason to ask a server.
     const isEarlyPoll =
-      this.isWoken && this.isWaitingForPeers && largeViewPollMsOf(membership) === 0;
+      this.isWoken &&
+      this.isWaitingForPeers &&
+      largeViewPollMsOf(membership) === 0 &&
+      (ports.readsQuickly?.() !== false || !hasCalls());
+    if (membership.control.calls !== undefined) {
+      // The mail polls the same registers, and its frames serve this loop too.
+      const registers = peers.unpolledSince(isEarlyPoll ? now : now - HEARTBEAT_MS);
+      await prefetchRegisters(ports, registers);
+      for (const register of registers) register.poll();
+      return this.updateReports();
+    }
+    const isDue = now - this.polledAtMs >= this.pollIntervalMs(now) - EARLY_MS;
     if (!isDue && !isEarlyPoll) return;
     this.polledAtMs = now;
     const silentMs = options.memberTtlMs / 4;
     await prefetchRegisters(ports, peers.due(now, silentMs));
-    if (membership.control.calls !== undefined) peers.pollAll();
-    else peers.poll(now, { silentMs, all: lifecycle.state.stage !== 'working' });
+    peers.poll(now, { silentMs, all: lifecycle.state.stage !== 'working' });
+    this.updateReports();
+    for (const each of this.ledger.owners.all?.calling ?? [])
+      if (each !== 0 && peers.ranks.includes(each)) peers.get(each).poll();
+  }
+
+  private updateReports(): void {
+    const { peers, rank } = this.context.membership;
     const reports: (WorkReport | null)[] = [];
     for (const each of rank === 0 ? peers.ranks : [0])
       reports[each] = peers.frame(each)?.work ?? null;
     this.ledger.updateReports(Array.from(reports, (report) => report ?? null));
-    for (const each of this.ledger.owners.all?.calling ?? [])
-      if (each !== 0 && peers.ranks.includes(each)) peers.get(each).poll();
   }
 
   private updateBackoff(now: number): void {

@@ -55,6 +55,7 @@ export class PeerRegister {
   private damage = '';
   private readInPlaceAtMs = Number.NEGATIVE_INFINITY;
   private lastReadMs = 0;
+  private polledAtMs = Number.NEGATIVE_INFINITY;
   /** Bytes prefetched for the next poll (parallel-reads.ts). */
   private prefetched: { readonly bytes: Uint8Array; readonly beganMs: number } | null = null;
   private readonly sight: PolledRead;
@@ -92,6 +93,11 @@ export class PeerRegister {
   /** Duration of the last read of the file. */
   get readMs(): number {
     return this.lastReadMs;
+  }
+
+  /** When the last successful poll ended, whoever made it. */
+  get polledAt(): number {
+    return this.polledAtMs;
   }
 
   /** Supplies prefetched bytes, which the next poll uses instead of reading the file. */
@@ -144,6 +150,7 @@ export class PeerRegister {
       this.prefetched = null;
     }
     if (this.sight.isFailing) this.readFailedAtMs = this.clock.now();
+    else this.polledAtMs = this.clock.now();
     return this.latest;
   }
 
@@ -341,6 +348,16 @@ export class Peers {
 
   pollAll(): void {
     for (const register of this.registers.values()) register.poll();
+  }
+
+  /** The registers that nobody has polled after `atMs`. */
+  unpolledSince(atMs: number): readonly PeerRegister[] {
+    return [...this.registers.values()].filter(({ polledAt }) => polledAt <= atMs);
+  }
+
+  /** The time of the last poll of the register that has waited longest. */
+  get polledAt(): number {
+    return Math.min(...[...this.registers.values()].map(({ polledAt }) => polledAt));
   }
 
   /** Polls all peers, or in a large view only the watched ones. Returns their ranks. */

@@ -4,49 +4,97 @@ import { test } from 'node:test';
 import { HEARTBEAT_MS } from '../../src/records/limits.ts';
 import { MailWait } from '../../src/calls/mail-wait.ts';
 
-/** One that looks in virtual time: `wait` takes 1 ms, `idle` all of its time. */
-const worldOf = ({ hasCalls = false } = {}) => {
-  const world = { now: 0, looks: 0, newsAt: Infinity };
+/** One that looks in virtual time. A look that takes time asks a server. */
+const worldOf = ({ hasCalls = false, lookMs = 0 } = {}) => {
+  const world = { now: 0, looks: [] as number[], newsAt: Infinity, nudges: 0 };
+  const hooks = { onSleep: (untilMs: number): void => void (world.now = untilMs) };
   const waiting: MailWait = new MailWait({
     clock: { now: () => world.now },
     wakeup: {
-      wait: async () => void (world.now += 1),
-      idle: async (untilMs) => void (world.now = untilMs),
-      nudge: () => {},
+      wait: () => assert.fail('the mail chooses its own intervals'),
+      idle: async (untilMs) => {
+        await Promise.resolve();
+        hooks.onSleep(Math.max(world.now, untilMs));
+      },
+      nudge: () => void (world.nudges += 1),
       close: () => {},
     },
     look: () => {
-      world.looks += 1;
-      if (world.looks === world.newsAt) waiting.note();
+      world.looks.push(world.now);
+      world.now += lookMs;
+      if (world.looks.length === world.newsAt) waiting.note();
     },
     isClosed: () => false,
     hasCalls: () => hasCalls,
     idleMs: () => HEARTBEAT_MS,
+    readsQuickly: () => lookMs === 0,
   });
-  return { world, waiting };
+  const write = (durationMs: number): void => {
+    world.now += durationMs;
+    waiting.wrote(world.now - durationMs);
+  };
+  return { world, hooks, waiting, write };
 };
+
+const gapsOf = (looks: readonly number[]): number[] =>
+  looks.map((atMs, index) => atMs - (looks[index - 1] ?? 0));
 
 test('registers are read seldom while nobody calls', async () => {
   const { world, waiting } = worldOf();
   await waiting.until(10 * HEARTBEAT_MS);
-  assert.deepEqual([world.looks, world.now], [10, 10 * HEARTBEAT_MS]);
+  assert.deepEqual([world.looks.length, world.now], [10, 10 * HEARTBEAT_MS]);
 });
 
-test('they are read quickly while an answer is waited for, and for a while after mail', async () => {
-  const asking = worldOf({ hasCalls: true });
-  await asking.waiting.until(1_000);
-  assert.equal(asking.world.looks, 1_000);
-  const asked = worldOf();
-  asked.waiting.expect();
-  await asked.waiting.until(1_000);
-  assert.ok(asked.world.looks > 50 && asked.world.looks < 200, `${asked.world.looks} looks`);
+test('P-188: polling adds at most an eighth to the wait for an answer, and ends at the idle rate', async () => {
+  const { world, waiting } = worldOf({ hasCalls: true });
+  waiting.expect();
+  await waiting.until(60_000);
+  for (const [index, gapMs] of gapsOf(world.looks).entries())
+    assert.ok(gapMs <= Math.max(1, (world.looks[index] ?? 0) / 8), `look ${index}: ${gapMs} ms`);
+  assert.equal(world.looks.filter((atMs) => atMs > 10_000 && atMs <= 50_000).length, 160);
+});
+
+test('registers are read quickly for a while after mail', async () => {
+  const { world, waiting } = worldOf();
+  waiting.expect();
+  await waiting.until(1_000);
+  const gaps = gapsOf(world.looks);
+  assert.deepEqual([gaps[0], Math.round(gaps.at(-2) ?? 0)], [1, HEARTBEAT_MS]);
+});
+
+test('a server gets no poll for as long as the last write or poll took', async () => {
+  const { world, waiting, write } = worldOf({ hasCalls: true, lookMs: 3 });
+  write(10);
+  world.newsAt = 3;
+  await waiting.until(1_000);
+  assert.deepEqual(world.looks, [20, 26, 32]);
+});
+
+test('a stream of writes does not keep the registers from being read', async () => {
+  const { world, hooks, waiting, write } = worldOf({ hasCalls: true, lookMs: 1 });
+  hooks.onSleep = () => write(5);
+  await waiting.until(1_000);
+  assert.ok(Math.max(...gapsOf(world.looks), 1_000 - (world.looks.at(-1) ?? 0)) < 20);
+});
+
+test('a write ends a long sleep, because its answer is near', async () => {
+  const { world, hooks, waiting, write } = worldOf({ lookMs: 1 });
+  const { onSleep } = hooks;
+  hooks.onSleep = () => {
+    write(5);
+    hooks.onSleep = onSleep;
+  };
+  world.newsAt = 1;
+  await waiting.until(1_000);
+  assert.deepEqual([world.nudges, world.looks], [1, [10]]);
 });
 
 test('news ends the wait of all', async () => {
   const { world, waiting } = worldOf({ hasCalls: true });
+  waiting.expect();
   world.newsAt = 7;
   await Promise.all([waiting.until(5_000), waiting.until(9_000), waiting.until(7_000)]);
-  assert.deepEqual([world.looks, world.now], [7, 7]);
+  assert.deepEqual([world.looks.length, world.now], [7, 7]);
 });
 
 test('mail that was announced and is not to be seen yet is looked at again soon', async () => {

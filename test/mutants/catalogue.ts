@@ -587,4 +587,18 @@ export const MUTANTS: readonly Mutant[] = [
     replacement: 'source.check_end(None)',
     tests: ['unit/python-packing'],
   },
+  {
+    name: 'main-loop-rereads-what-the-mail-has-read',
+    file: 'members/peers.ts',
+    text: 'polledAt <= atMs',
+    replacement: 'polledAt <= Infinity',
+    tests: ['model/group-cost'],
+  },
+  {
+    name: 'long-wait-for-an-answer-polls-at-full-speed',
+    file: 'calls/mail-wait.ts',
+    text: 'nextPollMs(endedAtMs - this.activeAtMs,',
+    replacement: 'nextPollMs(0,',
+    tests: ['model/group-cost'],
+  },
 ];

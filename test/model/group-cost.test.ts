@@ -1,0 +1,89 @@
+/**
+ * What collectives and calls cost in file operations, counted in the simulation. Two members are on
+ * hosts of their own, and each operation blocks for a millisecond. On NFS a register write is two
+ * requests, and a read is two or three; `npm run bench -- --only operations` counts those.
+ */
+import assert from 'node:assert/strict';
+import { test, type TestContext } from 'node:test';
+import { HEARTBEAT_MS } from '../../src/records/limits.ts';
+import { startCluster, type TestMember } from '../../src/testing/index.ts';
+
+const ROUNDS = 100;
+/** By then the members have chosen their carrier. */
+const SETTLE_MS = 20_000;
+
+interface Cost {
+  reads: number;
+  writes: number;
+  others: number;
+}
+
+const startPair = async (t: TestContext) => {
+  const cluster = await startCluster({
+    ...{ masters: 2, clients: 2, faults: { synchronousMs: 1 }, options: { renewIntervalMs: 0 } },
+    memberOf: () => ({ procedures: { echo: { effect: 'none', run: (args: object) => args } } }),
+  });
+  t.after(() => cluster.close());
+  const { faults } = cluster.world ?? assert.fail('the cluster is simulated');
+  const [root, other] = cluster.members as [TestMember, TestMember];
+  await Promise.all([root.barrier(), other.barrier(), other.call(0, 'echo', {})]);
+  await cluster.sleep(SETTLE_MS);
+
+  /** Each member's operations during `action`, divided by `units`. */
+  const costsOf = async (units: number, action: () => Promise<unknown>): Promise<Cost[]> => {
+    // The simulation asks about each file operation whether it fails.
+    const { mock } = t.mock.method(faults, 'failure');
+    await action();
+    const operations = mock.calls.map((call) => call.arguments);
+    mock.restore();
+    const costs = [0, 1].map((rank) => {
+      const cost: Cost = { reads: 0, writes: 0, others: 0 };
+      for (const [operation, , path] of operations.filter(([, client]) => client === rank))
+        if (operation === 'register-write') cost.writes += 1;
+        else cost[operation === 'read' && path.startsWith('registers/') ? 'reads' : 'others'] += 1;
+      return {
+        reads: cost.reads / units,
+        writes: cost.writes / units,
+        others: cost.others / units,
+      };
+    });
+    t.diagnostic(JSON.stringify(costs));
+    return costs;
+  };
+  return { cluster, root, other, costsOf };
+};
+
+const OPERATIONS: Record<string, (root: TestMember, other: TestMember) => Promise<unknown>> = {
+  'an allreduce of two': (...members) =>
+    Promise.all(members.map((member) => member.allreduce(1, (a: number, b: number) => a + b))),
+  'a call': (_, other) => other.call(0, 'echo', {}),
+};
+
+for (const [name, operation] of Object.entries(OPERATIONS))
+  test(`${name} costs each member one write and at most one read in vain`, async (t) => {
+    const { root, other, costsOf } = await startPair(t);
+    await operation(root, other);
+    const costs = await costsOf(ROUNDS, async () => {
+      for (let round = 0; round < ROUNDS; round += 1) await operation(root, other);
+    });
+    for (const { reads, writes, others } of costs) {
+      assert.ok(writes >= 1 && writes < 1.1, `${writes} writes`);
+      assert.ok(reads >= 1 && reads < 2.1, `${reads} reads`);
+      assert.ok(others < 0.1, `${others} other operations`);
+    }
+  });
+
+for (const early of [0, 1])
+  test(`P-188: while rank ${early} waits for minutes in a barrier, each member reads once per heartbeat`, async (t) => {
+    const { cluster, root, other, costsOf } = await startPair(t);
+    const [first, last] = early === 0 ? [root, other] : [other, root];
+    const waiting = first.barrier();
+    await cluster.sleep(SETTLE_MS);
+    const costs = await costsOf(120_000 / HEARTBEAT_MS, () => cluster.sleep(120_000));
+    for (const { reads } of costs) assert.ok(reads > 0.9 && reads < 1.1, `${reads} reads`);
+
+    const enteredMs = cluster.now;
+    await Promise.all([waiting, last.barrier()]);
+    // Root sees the last member within a heartbeat, and the other sees root's answer within another.
+    assert.ok(cluster.now - enteredMs < 2 * HEARTBEAT_MS + 50, `${cluster.now - enteredMs} ms`);
+  });
