@@ -58,6 +58,8 @@ export { NdArray, type ElementType, type NumericArray } from './agent/values/nd-
 export { Communicator, type MessageFilter, type ReceivedMessage } from './agent/communicator.ts';
 export type { FailureReason, WaitOptions } from './agent/wait.ts';
 export type { CompletionOptions, Item } from './agent/item.ts';
+export type { MapOptions } from './agent/map/maps.ts';
+export type { MapError } from './agent/map/outcomes.ts';
 export type {
   GivenControl as MasterControl,
   GivenMasterOptions as MasterOptions,

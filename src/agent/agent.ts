@@ -21,6 +21,7 @@ import type { MasterEvent, MasterOutcome } from '../members/events.ts';
 import { messageOfEvent } from './events.ts';
 import { Group, type GroupOperation } from './group/group.ts';
 import { Served } from './group/served.ts';
+import { OpenMaps } from './map/open-maps.ts';
 import {
   AGENT_VERSION,
   BAD_LINES_MAX,
@@ -56,7 +57,7 @@ export interface AgentWorld {
   readonly reportOf?: (outcome: MasterOutcome) => object | null;
 }
 
-type OpenRequest = AgentRequestOf<'publish'> | GroupOperation;
+type OpenRequest = AgentRequestOf<'publish' | 'map-wait'> | GroupOperation;
 
 /** Finds a collective in a line that is no valid request. */
 const EXCHANGE_HEAD = /^\s*\{[^{]*"type"\s*:\s*"exchange"/;
@@ -88,6 +89,7 @@ export class Agent {
   private readonly world: AgentWorld;
   private readonly lifetime = new Lifetime();
   private readonly pool: ClientPool;
+  private readonly maps: OpenMaps;
   private readonly served: Served;
   /** Null until the master has met the others. */
   private group: Group | null = null;
@@ -116,6 +118,7 @@ export class Agent {
     this.world = { ...world, clock: this.lifetime.clock(world.clock) };
     const { clock, send, workers, writeFile } = this.world;
     this.pool = new ClientPool({ size: workers, clock, send, writeFile });
+    this.maps = new OpenMaps(this.pool, send);
     this.served = new Served(send);
     this.ended = this.ending.promise;
   }
@@ -187,6 +190,10 @@ export class Agent {
         return this.pool.release(request.item, request.token);
       case 'abandon':
         return this.pool.abandon(request.item, request.token);
+      case 'map-add':
+      case 'map-claim':
+      case 'map-end':
+        return this.maps.handle(request);
       case 'hold':
         return this.pool.setHold(request.on);
       case 'respond':
@@ -309,6 +316,7 @@ export class Agent {
 
   private async answer(request: OpenRequest, wait: Wait): Promise<AgentMessage> {
     if (request.type === 'publish') return this.publish(request);
+    if (request.type === 'map-wait') return this.maps.wait(request, wait.signal);
     return (this.group ?? (await this.joined.promise)).answer(request, wait);
   }
 
@@ -361,6 +369,7 @@ export class Agent {
     const gone = new FlockstepError('E_INTERRUPTED', `the master has ended${cause}`);
     for (const id of this.openRequests.keys()) this.refuse(id, gone);
     this.openRequests.clear();
+    this.maps.close();
     this.lifetime.end();
     const error = this.failed
       ? { code: 'E_USAGE', message: `${BAD_LINES_MAX} lines were not valid requests` }

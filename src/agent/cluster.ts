@@ -7,6 +7,7 @@ import { GroupClient } from './group-client.ts';
 import type { AgentMessage, AgentMessageOf } from './messages.ts';
 import { Item } from './item.ts';
 import { Lines, agentEndedError } from './lines.ts';
+import { Maps, type MapOptions } from './map/maps.ts';
 import { deferred, type Deferred } from '../ports/queues.ts';
 import { checkProcedureName, serve } from './procedures.ts';
 import type { ArgumentsOf, Procedures, ResultOf } from './procedures.ts';
@@ -106,6 +107,7 @@ export class Cluster<P = any> {
   readonly ended: Promise<ClusterEnd>;
   private readonly transfer: Transfer;
   private readonly group: GroupClient;
+  private readonly maps: Maps;
   private readonly lines: Lines;
   private readonly files: ItemFiles;
   private readonly options: MemberOptions;
@@ -132,6 +134,7 @@ export class Cluster<P = any> {
     );
     this.transfer = new Transfer(files);
     this.group = new GroupClient(this.lines, this.transfer, () => this.view);
+    this.maps = new Maps(this.lines, files, this.ended);
     channel.onProgramExit?.((failure) => this.abandon(failure));
   }
 
@@ -204,6 +207,26 @@ export class Cluster<P = any> {
   /** `for await (const item of cluster)` is `work()`. */
   [Symbol.asyncIterator](): AsyncGenerator<Item, void, void> {
     return this.work();
+  }
+
+  /**
+   * Calls `fn` once for each value, and resolves to all results in order. The members that run the same
+   * map share the calls, and a dead member's calls move to the others. A call that throws gets
+   * `maxAttempts` attempts, and then rejects the map with a `MapError`.
+   *
+   * The same program again uses the stored results. It compares the value and its index, the text of
+   * `fn`, `version`, and the earlier maps with what they have returned. **It compares no variable, function
+   * or file that `fn` uses.** After a change of those, give another `version`.
+   *
+   * @example
+   * const scores = await cluster.map(seeds, (seed) => simulate(seed, steps), { version: steps });
+   */
+  map<T, R>(
+    values: Iterable<T>,
+    fn: (value: T, index: number) => R,
+    options: MapOptions = {},
+  ): Promise<Awaited<R>[]> {
+    return this.maps.run(values, fn, options);
   }
 
   /** Adds an input to the job. `added` is false if an item with the same content exists. */
@@ -445,6 +468,7 @@ export class Cluster<P = any> {
   private deliverItem(message: AgentMessageOf<'item'>): void {
     const item = new Item(message, { lines: this.lines, files: this.files });
     this.items.set(keyOf(message), item);
+    if (this.maps.take(item)) return;
     const claimant = this.claimants.shift();
     if (claimant !== undefined) return claimant.resolve(item);
     this.spareClaims -= 1;

@@ -601,4 +601,20 @@ export const MUTANTS: readonly Mutant[] = [
     replacement: 'nextPollMs(0,',
     tests: ['model/group-cost'],
   },
+  {
+    name: 'rounds-of-a-map-share-their-calls',
+    file: 'agent/map/identity.ts',
+    text: 'this.begun.set(code, earlier + 1);',
+    replacement: '',
+    tests: ['model/map'],
+    pattern: /do not mix/,
+  },
+  {
+    name: 'map-ignores-what-earlier-maps-returned',
+    file: 'agent/map/identity.ts',
+    text: 'digest.update(result);',
+    replacement: "digest.update('');",
+    tests: ['process/map'],
+    pattern: /an earlier result/,
+  },
 ];

@@ -8,7 +8,7 @@ import { projectFiles, projectRoot } from './files.ts';
 /** These folders also run in the simulation, so they reach the host through ports alone. */
 const PORTABLE =
   /^(words|records|mounts|command|ports|commit|members|proof|ledger|work|calls|master|sim|agent|text|report)$/;
-const PORTABLE_MODULES = /^node:(crypto|events|os|path|vm|zlib)$/;
+const PORTABLE_MODULES = /^node:(async_hooks|crypto|events|os|path|vm|zlib)$/;
 
 /** Pure code has no clock, no randomness and no waiting. */
 const PURE_FILE = /^src\/(words|records|mounts|command)\/|\/rules\//;

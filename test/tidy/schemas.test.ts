@@ -9,8 +9,8 @@ import { projectRoot } from './files.ts';
 
 /** Change a digest only after reading the schema's diff: a published field is a promise. */
 const PUBLISHED: Readonly<Record<string, string>> = {
-  'agent-message': 'd69739d0685324258d6ac27ddc38206078debdaa73afb933a0b6dcdf5e085c0c',
-  'agent-request': 'd7f7bce05b90d9bf0d9aa36b3b9a04471a0b8d587bcd921c1aace5867bb9651a',
+  'agent-message': '3e72fa9c7216bd5ac87a3db6319a37726148519bd3c2ac4726e89ab23f6e22d5',
+  'agent-request': '5b9d72864c202b52c71b31853bd139ec75d809e0a527f7515e775b1c66ee92ec',
   'packed-header': '1c6094b9dee53c8feed9871adb6b433449f343203537cf003db25ab0457c836f',
   report: 'b817ef23fe0539ca4b0d796f6c65d262ec737a61b8c62b1c65e7b9c69325bf1d',
   result: '8f196ceb93f6c55c21d5f955257a50a33ca6ad17f53ba7720e04d659d1abe661',
