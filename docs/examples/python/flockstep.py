@@ -849,13 +849,13 @@ class Messages:
             fields = {"data": {"base64": base64.b64encode(data).decode()}}
         else:
             fields = self._transfer.fields("data", data, wrapper="json")
-        self._transfer.ask(deadline, type="send", to=to, tag=tag, view=self._view, **fields)
+        self._transfer.ask(deadline, type="send", **self._address("to", to, tag), **fields)
 
     def receive(
         self, source: int | str | None = None, tag: int | None = None, deadline: float | None = None
     ) -> Message:
         """Waits for the first message that fits. None fits every source, or every tag."""
-        wanted = {"from": source, "tag": tag, "view": self._view}
+        wanted = self._address("from", source, tag)
         answer = self._transfer.ask(deadline, type="receive", **wanted)
         wrapped = self._transfer.value(answer, "data")
         data = base64.b64decode(wrapped["base64"]) if "base64" in wrapped else wrapped.get("json")
@@ -865,8 +865,12 @@ class Messages:
 
     def probe(self, source: int | str | None = None, tag: int | None = None) -> Any:
         """A dict with `from`, `tag` and `bytes` of the first message that fits, or None."""
-        wanted = {"from": source, "tag": tag, "view": self._view}
+        wanted = self._address("from", source, tag)
         return self._transfer.ask(None, type="probe", **wanted)["message"]
+
+    def _address(self, rank_field: str, peer: int | str | None, tag: int | None) -> Json:
+        field = "member" if isinstance(peer, str) else rank_field
+        return {field: peer, "tag": tag, "view": self._view}
 
 
 class Communicator(Messages):
@@ -1139,7 +1143,7 @@ class Master(Messages):
             return 0
         is_finished = error is None or (isinstance(error, SystemExit) and error.code in (None, 0))
         # A process that C code has forked may keep the pipe open, so closing it is not enough.
-        self._lines.say(None, type="leave", finished=is_finished)
+        self._lines.say(None, type="leave", finished=is_finished or None)
         self._abandon(list(self._held.values()), error)
         try:
             return self._lines.close(timeout)

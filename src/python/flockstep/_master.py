@@ -209,7 +209,7 @@ class Master(Messages):
             return 0
         is_finished = error is None or (isinstance(error, SystemExit) and error.code in (None, 0))
         # A process that C code has forked may keep the pipe open, so closing it is not enough.
-        self._lines.say(None, type="leave", finished=is_finished)
+        self._lines.say(None, type="leave", finished=is_finished or None)
         self._abandon(list(self._held.values()), error)
         try:
             return self._lines.close(timeout)

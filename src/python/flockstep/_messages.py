@@ -4,6 +4,7 @@ from __future__ import annotations
 import base64
 from typing import Any, NamedTuple
 
+from ._pack import Json
 from ._transfer import Transfer
 
 _BASE64_BYTES_MAX = 24 * 1024
@@ -40,13 +41,13 @@ class Messages:
             fields = {"data": {"base64": base64.b64encode(data).decode()}}
         else:
             fields = self._transfer.fields("data", data, wrapper="json")
-        self._transfer.ask(deadline, type="send", to=to, tag=tag, view=self._view, **fields)
+        self._transfer.ask(deadline, type="send", **self._address("to", to, tag), **fields)
 
     def receive(
         self, source: int | str | None = None, tag: int | None = None, deadline: float | None = None
     ) -> Message:
         """Waits for the first message that fits. None fits every source, or every tag."""
-        wanted = {"from": source, "tag": tag, "view": self._view}
+        wanted = self._address("from", source, tag)
         answer = self._transfer.ask(deadline, type="receive", **wanted)
         wrapped = self._transfer.value(answer, "data")
         data = base64.b64decode(wrapped["base64"]) if "base64" in wrapped else wrapped.get("json")
@@ -56,8 +57,12 @@ class Messages:
 
     def probe(self, source: int | str | None = None, tag: int | None = None) -> Any:
         """A dict with `from`, `tag` and `bytes` of the first message that fits, or None."""
-        wanted = {"from": source, "tag": tag, "view": self._view}
+        wanted = self._address("from", source, tag)
         return self._transfer.ask(None, type="probe", **wanted)["message"]
+
+    def _address(self, rank_field: str, peer: int | str | None, tag: int | None) -> Json:
+        field = "member" if isinstance(peer, str) else rank_field
+        return {field: peer, "tag": tag, "view": self._view}
 
 
 class Communicator(Messages):

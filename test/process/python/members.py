@@ -39,7 +39,7 @@ def beside_typescript():
         check(m.scatter([ramp[:6].reshape(2, 3), ramp[:9000]]).shape, (2, 3))
         check(m.scatter(None, root=1), {"share": b"\0"})
         m.send(m.members[1], 1, {"ramp": ramp[::2]})
-        message = m.receive()
+        message = m.receive(m.members[1])
         assert message == (1, 2, bytes(100_000)) and message.sender == m.members[1]
         answer = m.call(1, "twice", {"numbers": ramp[:9000]})
         assert (answer["result"] == 2 * ramp[:9000]).all()
