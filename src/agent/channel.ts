@@ -2,8 +2,9 @@
 export interface AgentChannel {
   /**
    * Sends one line, given without its newline. Lines sent after the agent has ended are dropped.
+   * `signal` is what can cancel the line's request.
    */
-  send(line: string): void;
+  send(line: string, signal?: AbortSignal): void;
   /**
    * Registers a listener for each line from the agent, and one that is called once with the reason
    * when the connection ends. Must be called before the first `send`.

@@ -69,7 +69,11 @@ export class Lines {
     return this.sendText(text, refused);
   }
 
-  private sendText(text: string, refused: ((error: Error) => void) | null): () => void {
+  private sendText(
+    text: string,
+    refused: ((error: Error) => void) | null,
+    signal?: AbortSignal,
+  ): () => void {
     if (this.endReason !== null) {
       refused?.(agentEndedError(this.endReason));
       return () => undefined;
@@ -77,7 +81,7 @@ export class Lines {
     this.sent += 1;
     const line = this.sent;
     if (refused !== null) this.onRefused.set(line, refused);
-    this.channel.send(text);
+    this.channel.send(text, signal);
     return () => void this.onRefused.delete(line);
   }
 
@@ -103,7 +107,7 @@ export class Lines {
     const answer = deferred<AgentMessage>();
     const cancel = (): void => void this.send({ type: 'cancel', id });
     this.questions.set(id, answer);
-    const forget = this.sendText(text, answer.reject);
+    const forget = this.sendText(text, answer.reject, signal);
     if (signal?.aborted === true) cancel();
     else signal?.addEventListener('abort', cancel, { once: true });
     return answer.promise.finally(() => {

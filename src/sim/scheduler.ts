@@ -80,6 +80,7 @@ export class Scheduler {
   private eventsOfInstant = 0;
   private readsOfEvent = 0;
   private running = false;
+  private scriptEndMs = 0;
 
   constructor(random: SeededRandom, trace: Trace) {
     this.random = random;
@@ -94,6 +95,11 @@ export class Scheduler {
 
   get statistics(): RunStatistics {
     return { events: this.eventCount, virtualMs: this.time };
+  }
+
+  /** When the last sleep of the driver and the last pause end. */
+  get scriptedUntilMs(): number {
+    return this.scriptEndMs;
   }
 
   createOwner(name: string): Owner {
@@ -127,6 +133,7 @@ export class Scheduler {
       label,
       action,
     };
+    if (owner === this.driver) this.scriptEndMs = Math.max(this.scriptEndMs, dueMs);
     if (mutable.alive) this.heap.push(event);
     return {
       cancel: () => {
@@ -149,6 +156,7 @@ export class Scheduler {
   pause(owner: Owner, durationMs: number): void {
     const mutable = this.mutable(owner);
     mutable.stoppedUntilMs = Math.max(mutable.stoppedUntilMs, this.time + durationMs);
+    this.scriptEndMs = Math.max(this.scriptEndMs, mutable.stoppedUntilMs);
     this.trace.add(this.time, owner.name, `paused ${durationMs}`);
   }
 

@@ -20,6 +20,8 @@ import {
   type Deliver,
 } from './members.ts';
 import { deferred } from '../ports/queues.ts';
+import type { Procedures } from '../agent/procedures.ts';
+import { DeadlockWatch } from './deadlocks.ts';
 
 /** Preserves the order of lines, which the scheduler would shuffle as simultaneous events. */
 const inOrder = (deliver: Deliver): Deliver => {
@@ -65,14 +67,17 @@ const startInMemory = async (options: ClusterOptions): Promise<TestCluster> => {
     async (world) => {
       for (const [name, content] of Object.entries(options.inputs ?? {}))
         world.files.put(`input/${name}`, Buffer.from(content));
+      const watch = new DeadlockWatch(world, optionsOf(options, 0));
+      const channels: { end(why: string): void }[] = [];
       const start = async (rank: number): Promise<TestMember> => {
         const master = world.createMaster({ client: rank % clients });
-        const host = simulatedHost(world, master);
+        const host = { ...simulatedHost(world, master), watcher: watch.watch(rank) };
         const { channel, entered } = enterCluster(host, optionsOf(options, rank), memberOf(rank));
+        channels.push(channel);
         return Object.assign(await entered, {
           kill: () => {
             master.kill();
-            channel.killed();
+            channel.end('killed');
           },
           pause: (durationMs: number) => master.pause(durationMs),
         });
@@ -92,8 +97,11 @@ const startInMemory = async (options: ClusterOptions): Promise<TestCluster> => {
           await running;
         },
       });
-      await Promise.race([finished.promise, allEnded(members)]);
+      const deadlock = await Promise.race([finished.promise, allEnded(members), watch.found()]);
       isOver = true;
+      if (deadlock === undefined) return;
+      for (const channel of channels) channel.end(deadlock);
+      throw new FlockstepError('E_INVARIANT', deadlock);
     },
   );
   // A failure of the world rejects either this promise or, later, `close`.
@@ -106,10 +114,19 @@ const allEnded = async (members: readonly TestMember[]): Promise<void> => {
     await members[count]?.ended.catch(() => undefined);
 };
 
+const startAnywhere = async (options: ClusterOptions): Promise<TestCluster> => {
+  if (options.directory === undefined) return startInMemory(options);
+  const { startInDirectory } = await import('./directory.ts');
+  return startInDirectory(options, options.directory);
+};
+
 /**
  * Starts a cluster inside this process, and resolves once all its members have joined. They have
  * the interface of `join`. By default they use files in memory and virtual time, so a test can kill
  * or pause them and need not wait for a timeout. Always close the cluster.
+ *
+ * In memory, operations that can never complete reject with an error that says who waits for what,
+ * and so does `close`.
  *
  * @example
  * ```ts
@@ -121,10 +138,11 @@ const allEnded = async (members: readonly TestMember[]): Promise<void> => {
  * }
  * ```
  */
-export const startCluster = async (options: ClusterOptions): Promise<TestCluster> => {
+export const startCluster = async <P extends Procedures = Procedures>(
+  options: ClusterOptions<P>,
+): Promise<TestCluster<P>> => {
   if (!Number.isSafeInteger(options.masters) || options.masters < 1)
     throw new FlockstepError('E_USAGE', 'a cluster has at least one master');
-  if (options.directory === undefined) return startInMemory(options);
-  const { startInDirectory } = await import('./directory.ts');
-  return startInDirectory(options, options.directory);
+  // The procedures only give `call` its types.
+  return (await startAnywhere(options)) as unknown as TestCluster<P>;
 };

@@ -13,9 +13,11 @@ import type { WorkerPool } from '../ports/workers.ts';
 import type { FaultBounds, FaultPlan, SimulatedWorld } from '../sim/index.ts';
 import { masterOptionsOf, type AcceptedMasterOptions } from '../api/defaults.ts';
 import type { AgentMessage } from '../agent/messages.ts';
+import type { Procedures } from '../agent/procedures.ts';
+import type { LineWatcher } from './deadlocks.ts';
 
 /** The members, inputs and faults of a cluster for `startCluster`. */
-export interface ClusterOptions {
+export interface ClusterOptions<P = Procedures> {
   readonly masters: number;
   /** With true, members join and leave independently. By default all of them meet at the start. */
   readonly join?: boolean;
@@ -23,8 +25,8 @@ export interface ClusterOptions {
   readonly inputs?: Readonly<Record<string, string | Uint8Array>>;
   /** Overrides of the master's options, such as memberTtlMs, maxAttempts or feedback. */
   readonly options?: Partial<AcceptedMasterOptions>;
-  /** Procedures and event listeners of the member with this rank. */
-  readonly memberOf?: (rank: number) => MemberOptions;
+  /** Procedures and event listeners of the member with this rank. They give `call` its types. */
+  readonly memberOf?: (rank: number) => MemberOptions<P>;
   /** Runs with real files, locks and time in this directory, which must be empty or absent. */
   readonly directory?: string;
   /** In memory only: the seed of all random choices. */
@@ -36,7 +38,7 @@ export interface ClusterOptions {
 }
 
 /** A member of a test cluster. In memory, it can also be killed or paused. */
-export interface TestMember extends Cluster {
+export interface TestMember<P = Procedures> extends Cluster<P> {
   /** Ends the member abruptly, like SIGKILL. */
   kill(): void;
   /** Like SIGSTOP now and SIGCONT after `durationMs`. */
@@ -44,11 +46,11 @@ export interface TestMember extends Cluster {
 }
 
 /** A running cluster of `startCluster`. */
-export interface TestCluster {
+export interface TestCluster<P = Procedures> {
   /** In the order in which they were started. */
-  readonly members: readonly TestMember[];
+  readonly members: readonly TestMember<P>[];
   /** Starts another member and resolves once it has joined. Requires the option `join`. */
-  add(): Promise<TestMember>;
+  add(): Promise<TestMember<P>>;
   /** The simulated world, or null for a cluster in a directory. */
   readonly world: SimulatedWorld | null;
   /** Milliseconds since the start. In memory this is virtual time. */
@@ -76,6 +78,7 @@ export interface MemberHost {
   readonly writeFile: AgentWorld['writeFile'];
   readonly toAgent: Deliver;
   readonly toMember: Deliver;
+  readonly watcher?: LineWatcher;
   readonly ports: (pool: WorkerPool) => Promise<MasterPorts>;
   /** Runs the master, in a simulated process if there is one. */
   readonly run: (program: () => Promise<MasterOutcome>) => Promise<MasterOutcome>;
@@ -117,20 +120,24 @@ export type Deliver = (action: () => void) => void;
 class DirectChannel implements AgentChannel {
   private readonly agent: Agent;
   private readonly toAgent: Deliver;
+  private readonly watcher: LineWatcher | undefined;
   private onLine: (line: string) => void = () => {};
   private onEnd: (why: string) => void = () => {};
 
-  constructor({ toAgent, toMember }: MemberHost, world: Omit<AgentWorld, 'send'>) {
+  constructor({ toAgent, toMember, watcher }: MemberHost, world: Omit<AgentWorld, 'send'>) {
     this.toAgent = toAgent;
+    this.watcher = watcher;
     const send = (message: AgentMessage): void => {
       const line = JSON.stringify(message);
+      watcher?.message(message);
       toMember(() => this.onLine(line));
     };
     this.agent = new Agent({ ...world, send });
-    void this.agent.ended.then((status) => toMember(() => this.onEnd(`exit status ${status}`)));
+    void this.agent.ended.then((status) => toMember(() => this.end(`exit status ${status}`)));
   }
 
-  send(line: string): void {
+  send(line: string, signal?: AbortSignal): void {
+    this.watcher?.request(line, signal);
     this.toAgent(() => this.agent.receive(line));
   }
 
@@ -143,7 +150,9 @@ class DirectChannel implements AgentChannel {
     this.toAgent(() => this.agent.clientGone());
   }
 
-  killed(): void {
-    this.onEnd('killed');
+  /** Tells the member that its agent is gone. */
+  end(why: string): void {
+    this.watcher?.end();
+    this.onEnd(why);
   }
 }

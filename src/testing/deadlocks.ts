@@ -1,0 +1,129 @@
+/**
+ * Finds operations between members that can never complete. The scheduler cannot, because the masters'
+ * heartbeats keep its clock running.
+ *
+ * Members are in a deadlock if some wait, no line has passed between any of them and its agent for
+ * longer than every timeout, and neither the test nor the real world has anything pending.
+ */
+import type { AgentMessage, AgentRequest } from '../agent/messages.ts';
+import { VISIBILITY_TIMEOUT_MS } from '../records/limits.ts';
+import type { SimulatedWorld } from '../sim/index.ts';
+
+const LOOK_MS = 1_000;
+/** Node does not list all real work, for example not that of zlib. */
+const REAL_QUIET_MS = 2_000;
+/** A procedure that misses its deadline is tried this often. */
+const PROCEDURE_ATTEMPTS = 3;
+/** The scheduler's own turns, and the standard streams. */
+const IDLE_RESOURCES = new Set(['Immediate', 'PipeWrap', 'TTYWrap']);
+/** These are sent periodically. */
+const IDLE_MESSAGES = new Set(['renewed', 'progress']);
+
+/** Sees the lines of one member. */
+export interface LineWatcher {
+  request(line: string, signal?: AbortSignal): void;
+  message(message: AgentMessage): void;
+  end(): void;
+}
+
+interface Operation {
+  readonly text: string;
+  /** Whether a deadline or a signal can end it. */
+  readonly isLimited: boolean;
+}
+
+/** Null for a request that does not wait for another member. */
+const describe = (request: AgentRequest): string | null => {
+  if (request.type === 'recover') return 'recover';
+  if (request.type === 'exchange')
+    return request.root === undefined ? request.kind : `${request.kind} with root ${request.root}`;
+  if (request.type === 'send') return `send to ${request.to} with tag ${request.tag}`;
+  if (request.type === 'call') return `a call of ${request.procedure} on ${request.peer}`;
+  if (request.type !== 'receive') return null;
+  const { from = 'anybody', tag } = request;
+  return `receive from ${from}${tag === undefined ? '' : ` with tag ${tag}`}`;
+};
+
+const describeMember = (index: number, operations: Iterable<Operation>): string => {
+  const texts = [...new Set(Array.from(operations, ({ text }) => text))];
+  const more = texts.length > 3 ? ' and others' : '';
+  return texts.length === 0
+    ? `member ${index} has begun no operation`
+    : `member ${index} waits in ${texts.slice(0, 3).join(', ')}${more}`;
+};
+
+export class DeadlockWatch {
+  private readonly world: SimulatedWorld;
+  /** The open operations of each living member, by the ids of their requests. */
+  private readonly members = new Map<number, Map<number, Operation>>();
+  private longestTimeoutMs: number;
+  private active = { virtualMs: 0, realMs: performance.now() };
+
+  /** `options` are those of a master. */
+  constructor(world: SimulatedWorld, options: object) {
+    const timeouts = Object.entries(options).flatMap(([name, value]: [string, unknown]) =>
+      name.endsWith('Ms') && typeof value === 'number' && Number.isFinite(value) ? [value] : [],
+    );
+    this.world = world;
+    this.longestTimeoutMs = Math.max(VISIBILITY_TIMEOUT_MS, ...timeouts);
+  }
+
+  watch(index: number): LineWatcher {
+    const open = new Map<number, Operation>();
+    this.members.set(index, open);
+    return {
+      request: (line, signal) => {
+        const request = JSON.parse(line) as AgentRequest;
+        const text = describe(request);
+        const isLimited = signal !== undefined || 'deadlineMs' in request;
+        if (text !== null && 'id' in request) open.set(request.id, { text, isLimited });
+        if (request.type === 'serve') this.allow(PROCEDURE_ATTEMPTS * (request.deadlineMs ?? 0));
+        this.noteActivity();
+      },
+      message: (message) => {
+        if ('id' in message && message.type !== 'request') open.delete(message.id);
+        if (!IDLE_MESSAGES.has(message.type)) this.noteActivity();
+      },
+      end: () => {
+        this.members.delete(index);
+        this.noteActivity();
+      },
+    };
+  }
+
+  /** Resolves to a text that says who waits for what, once there is a deadlock. */
+  async found(): Promise<string> {
+    const { scheduler } = this.world;
+    const owner = scheduler.createOwner('deadlock watch');
+    do await scheduler.delay(owner, LOOK_MS, 'looked');
+    while (!this.isDeadlocked());
+    const members = [...this.members].map(([index, open]) => describeMember(index, open.values()));
+    return `deadlock: ${members.join('; ')}`;
+  }
+
+  private isDeadlocked(): boolean {
+    const { now, scheduler, faults } = this.world;
+    const { visibility, negativeEntryMs, partition } = faults.plan;
+    const operations = [...this.members.values()].flatMap((open) => [...open.values()]);
+    if (
+      operations.length === 0 ||
+      operations.some(({ isLimited }) => isLimited) ||
+      now < Math.max(scheduler.scriptedUntilMs, partition?.untilMs ?? 0) ||
+      process.getActiveResourcesInfo().some((resource) => !IDLE_RESOURCES.has(resource))
+    )
+      this.noteActivity();
+    this.allow(Math.max(negativeEntryMs, ...Object.values(visibility).map(({ maxMs }) => maxMs)));
+    return (
+      now - this.active.virtualMs > 2 * this.longestTimeoutMs &&
+      performance.now() - this.active.realMs > REAL_QUIET_MS
+    );
+  }
+
+  private allow(timeoutMs: number): void {
+    this.longestTimeoutMs = Math.max(this.longestTimeoutMs, timeoutMs);
+  }
+
+  private noteActivity(): void {
+    this.active = { virtualMs: this.world.now, realMs: performance.now() };
+  }
+}

@@ -1,0 +1,78 @@
+/** Operations that can never complete fail a simulated test, and slow ones do not. */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { setTimeout } from 'node:timers/promises';
+import { startCluster, type TestCluster, type TestMember } from '../../src/testing/index.ts';
+
+/** The watch waits for twice the longest timeout, and for 2 s of real time. */
+const options = {
+  memberTtlMs: 4_000,
+  joinTimeoutMs: 15_000,
+  clusterTimeoutMs: 15_000,
+  renewIntervalMs: 15_000,
+  shutdownGraceMs: 15_000,
+};
+const REAL_MS = 2_500;
+
+test('a deadlock fails the operations and the cluster, and names who waits for what', async () => {
+  const cluster = await startCluster({ masters: 3, options });
+  const [first, second, third] = cluster.members;
+  assert.ok(first && second && third);
+  const flood = async (): Promise<void> => {
+    for (;;) await second.communicator().send(2, 3, 'x'.repeat(30_000));
+  };
+  const expected = new RegExp(
+    'deadlock: member 0 waits in broadcast with root 1; ' +
+      'member 1 waits in receive from 0 with tag 7, send to 2 with tag 3; member 2 has begun no operation',
+  );
+  const operations = [
+    first.broadcast(null, 1),
+    second.communicator().receive({ from: 0, tag: 7 }),
+    flood(),
+  ];
+  await Promise.all(operations.map((operation) => assert.rejects(operation, expected)));
+  await assert.rejects(first.barrier(), expected, 'a program that tries again ends too');
+  await assert.rejects(cluster.close(), expected);
+});
+
+test('a recovery that one member never begins is a deadlock', async () => {
+  const cluster = await startCluster({ masters: 2, options });
+  const expected = /member 0 waits in recover; member 1 has begun no operation/;
+  await assert.rejects(async () => cluster.members[0]?.recover(), expected);
+  await assert.rejects(cluster.close(), expected);
+});
+
+type Delay = (cluster: TestCluster, other: TestMember) => Promise<unknown>;
+
+/** Far more virtual time than a machine simulates within the watch's real time. */
+const LONG_MS = 10_000_000;
+
+/** Ends early by real time, through a timer that Node does not list. */
+const atMost = (waited: Promise<unknown>): Promise<unknown> =>
+  Promise.race([waited.catch(() => undefined), setTimeout(REAL_MS, null, { ref: false })]);
+
+const DELAYS: Readonly<Record<string, Delay>> = {
+  'a sleep': (cluster) => atMost(cluster.sleep(LONG_MS)),
+  'a deadline': (_, other) => atMost(other.communicator().receive({}, { deadlineMs: LONG_MS })),
+  'a signal': (_, other) =>
+    assert.rejects(other.communicator().receive({}, { signal: AbortSignal.timeout(REAL_MS) })),
+  'a real timer': () => setTimeout(REAL_MS),
+};
+
+for (const [name, delay] of Object.entries(DELAYS))
+  test(`a member that waits for ${name} is no deadlock`, async () => {
+    const cluster = await startCluster({ masters: 2, options });
+    const [first, second] = cluster.members;
+    assert.ok(first && second);
+    await Promise.all([first.barrier(), delay(cluster, second).then(() => second.barrier())]);
+    await cluster.close();
+  });
+
+test('the procedures of memberOf give calls their types', async () => {
+  const square = { effect: 'none', run: ({ x }: { x: number }) => x * x } as const;
+  const cluster = await startCluster({ masters: 1, memberOf: () => ({ procedures: { square } }) });
+  const answer = await cluster.members[0]?.call(0, 'square', { x: 7 });
+  await cluster.close();
+  assert.ok(answer?.kind === 'replied' && answer.ok);
+  assert.equal(answer.result + 1, 50);
+});
