@@ -67,7 +67,7 @@ test('members that join before the first collective cause no failure, and a late
   });
   assert.deepEqual(
     recoveries.map(({ joined }) => joined),
-    [[late.id], [late.id], []],
+    [[late.id], [late.id], [late.id]],
   );
 });
 

@@ -16,7 +16,7 @@ import { Condition, groupFailure, type Wait } from '../wait.ts';
 import { callMember, type GroupContext } from './context.ts';
 import { nameIn, type Roster } from './rosters.ts';
 import { GROUP, replyOf } from './round-keeper.ts';
-import type { Fault, Known, Outcome, Part, Survivor } from './round-keeper.ts';
+import type { Fault, Known, Outcome, Part, Regrouping } from './round-keeper.ts';
 import { filesToRelease, valuesFor } from './shares.ts';
 import { CARRIED_BYTES_MAX } from './value-store.ts';
 
@@ -77,6 +77,10 @@ export class Collectives {
   /** What a new root needs. */
   get knowledge(): Known {
     return { state: 'known', last: this.last, fault: this.isFaultKnown ? this.fault : null };
+  }
+
+  get former(): Roster {
+    return this.agreed ?? this.context.rosters.at(this.firstExpected ?? 0);
   }
 
   exchange(request: Exchange, wait: Wait): Promise<Exchanged> {
@@ -269,7 +273,7 @@ export class Collectives {
     this.learn(outcome);
     this.hasMissed = false;
     const size = rosters.at(outcome.view).ids.length;
-    const survivors = (await this.readOutcome(outcome, size)) as Survivor[];
+    const { survivors, former } = (await this.readOutcome(outcome, size)) as Regrouping;
     wait.signal.throwIfAborted();
     const flags = survivors.map((survivor) => survivor.hasMissed);
     if (flags.includes(true) && flags.includes(false)) {
@@ -281,12 +285,16 @@ export class Collectives {
       return answer.reject(groupFailure('mismatch', `recover: ${text}; ${remedy}`));
     }
     const members = survivors.map((survivor) => survivor.id);
-    answer.resolve({ type: 'recovered', id, group: this.regroup(members, outcome.view) });
+    answer.resolve({ type: 'recovered', id, group: this.regroup(members, outcome.view, former) });
   }
 
-  private regroup(members: string[], view: number): Recovered['group'] {
+  private regroup(
+    members: string[],
+    view: number,
+    former: Regrouping['former'],
+  ): Recovered['group'] {
     const { rosters } = this.context;
-    const { ids, hosts } = this.agreed ?? rosters.at(this.firstExpected ?? 0);
+    const { ids, hosts } = this.agreed ?? former;
     this.agreed = rosters.at(view);
     this.toldView = view;
     rosters.tell(view);

@@ -52,7 +52,7 @@ export class Group implements GroupContext {
     this.store = new ValueStore({ directory, clock, id, readsPacked });
     this.finished = new FinishedMembers(directory);
     this.collectives = new Collectives(this, isLeaving);
-    this.keeper = new RoundKeeper(this, () => this.collectives.knowledge);
+    this.keeper = new RoundKeeper(this, this.collectives);
     this.inbox = new Inbox(this, this.finished);
     this.callee = new Callee(this, served, callBuiltIn);
     this.procedures = [

@@ -25,10 +25,23 @@ type Recover = Extract<GroupRequest, { type: 'recover' }>;
 type ToRoot = Exclude<GroupRequest, { type: 'ask' }>;
 export type Part = Give['part'];
 
-/** The value of a recovery's outcome has one of these for each member, by rank. */
-export interface Survivor {
+interface Survivor {
   readonly id: string;
   readonly hasMissed: boolean | null;
+}
+
+/** The value of a recovery's outcome. */
+export interface Regrouping {
+  /** By rank. */
+  readonly survivors: readonly Survivor[];
+  /** The group before, as root's program knew it. A member that has completed nothing takes this one. */
+  readonly former: Pick<Roster, 'ids' | 'hosts'>;
+}
+
+/** Root's own side of the collectives. */
+interface OwnSide {
+  readonly knowledge: Known;
+  readonly former: Roster;
 }
 
 export const replyOf = (result: object): GroupReply => {
@@ -68,7 +81,7 @@ const faultOf = (roster: Roster, gives: ReadonlyMap<string, Give>): Fault | null
 
 export class RoundKeeper {
   private readonly context: GroupContext;
-  private readonly ownKnowledge: () => Known;
+  private readonly own: OwnSide;
   private readonly changed = new Condition();
   private readonly gives = new Map<string, Give>();
   private readonly recoveries = new Map<string, Recover>();
@@ -83,9 +96,9 @@ export class RoundKeeper {
   /** True while the takeover or an outcome is under way. Nothing else is decided meanwhile. */
   private isBusy = false;
 
-  constructor(context: GroupContext, ownKnowledge: () => Known) {
+  constructor(context: GroupContext, own: OwnSide) {
     this.context = context;
-    this.ownKnowledge = ownKnowledge;
+    this.own = own;
     this.roster = context.rosters.current;
     this.hasTakenOver = context.rosters.rank === 0;
   }
@@ -107,7 +120,7 @@ export class RoundKeeper {
     if (request.type === 'ask') {
       // From that view on, this member takes no outcome from the former root.
       await rosters.reach(request.view, signal);
-      return signal.aborted ? { state: 'again' } : this.ownKnowledge();
+      return signal.aborted ? { state: 'again' } : this.own.knowledge;
     }
     const { serial, view } = request.position;
     if (serial > (this.serials.get(from) ?? 0)) this.serials.set(from, serial);
@@ -176,7 +189,8 @@ export class RoundKeeper {
         id,
         hasMissed: this.recoveries.get(id)?.hasMissed ?? null,
       }));
-      this.complete('recovery', survivors);
+      const { ids, hosts } = this.own.former;
+      this.complete('recovery', { survivors, former: { ids, hosts } } satisfies Regrouping);
     }
     return null;
   }
