@@ -277,3 +277,23 @@ test('a member that is disposed of fails the attempts of its items', async (cont
   await a[Symbol.asyncDispose]();
   assert.equal((await a.ended).exitCode, 1);
 });
+
+test('a member that gives up a recovery as it completes learns of its mismatch at the next attempt', async (context) => {
+  const { cluster, a, b } = await start(context, 2);
+  // The root completes each step while the other member is stopped, before it can withdraw.
+  const miss = async (step: (each: Cluster, options: object) => Promise<unknown>) => {
+    const giving = new AbortController();
+    const missed = assert.rejects(step(b, { signal: giving.signal }), { name: 'AbortError' });
+    await cluster.sleep(800);
+    giving.abort();
+    b.pause(1_000);
+    await Promise.allSettled([step(a, {})]);
+    await missed;
+  };
+  await miss((each, options) => each.barrier(options));
+  await miss((each, options) => each.recover(options));
+  const again = a.recover();
+  await assert.rejects(b.recover(), failure('mismatch'));
+  await Promise.all([again, b.recover()]);
+  assert.deepEqual(await all([a, b], (each) => each.allreduce(1, add)), [2, 2]);
+});

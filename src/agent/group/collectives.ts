@@ -23,6 +23,7 @@ import { CARRIED_BYTES_MAX } from './value-store.ts';
 type Exchange = AgentRequestOf<'exchange'>;
 type Exchanged = AgentMessageOf<'exchanged'>;
 type Recovered = AgentMessageOf<'recovered'>;
+type Meeting = Regrouping & { readonly view: number };
 
 /**
  * How long a member keeps its own failure from the others, unless it begins another operation. A
@@ -68,6 +69,8 @@ export class Collectives {
   private toldView = 0;
   /** The members with which the program has last completed an operation. */
   private agreed: Roster | null = null;
+  /** A recovery that the others have completed while the program gave it up. It answers the next attempt. */
+  private untold: Meeting | null = null;
 
   constructor(context: GroupContext, isLeaving: () => boolean) {
     this.context = context;
@@ -251,30 +254,10 @@ export class Collectives {
   // --- Recovery ---
 
   private async runRecovery(id: number, wait: Wait, answer: Deferred<Recovered>): Promise<void> {
-    const { rosters } = this.context;
-    const request = (): GroupRequest => ({
-      type: 'recover',
-      position: this.position(),
-      hasMissed: this.hasMissed,
-    });
-    let reply: GroupReply | null = null;
-    while (!wait.signal.aborted && reply?.state !== 'done') {
-      reply = await this.askRoot(request, wait.signal);
-      if (reply?.state === 'view') await rosters.reach(reply.view, wait.signal);
-      if (reply?.state !== 'done' || reply.outcome.kind === 'recovery') continue;
-      // A round has completed after this member's call for it had failed.
-      this.learn(reply.outcome);
-      this.hasMissed = true;
-      reply = null;
-    }
-    if (reply?.state !== 'done') reply = await this.withdraw({ fault: null });
-    if (reply.state !== 'done') throw wait.signal.reason as Error;
-    const { outcome } = reply;
-    this.learn(outcome);
-    this.hasMissed = false;
-    const size = rosters.at(outcome.view).ids.length;
-    const { survivors, former } = (await this.readOutcome(outcome, size)) as Regrouping;
+    this.untold ??= await this.meet(wait);
     wait.signal.throwIfAborted();
+    const { survivors, former, view } = this.untold;
+    this.untold = null;
     const flags = survivors.map((survivor) => survivor.hasMissed);
     if (flags.includes(true) && flags.includes(false)) {
       const text =
@@ -285,7 +268,30 @@ export class Collectives {
       return answer.reject(groupFailure('mismatch', `recover: ${text}; ${remedy}`));
     }
     const members = survivors.map((survivor) => survivor.id);
-    answer.resolve({ type: 'recovered', id, group: this.regroup(members, outcome.view, former) });
+    answer.resolve({ type: 'recovered', id, group: this.regroup(members, view, former) });
+  }
+
+  /** Throws if this member has given up in time. */
+  private async meet({ signal }: Wait): Promise<Meeting> {
+    const { rosters } = this.context;
+    const request = (): GroupRequest => ({
+      type: 'recover',
+      position: this.position(),
+      hasMissed: this.hasMissed,
+    });
+    for (;;) {
+      const reply = (await this.askRoot(request, signal)) ?? (await this.withdraw({ fault: null }));
+      if (reply.state === 'withdrawn') throw signal.reason as Error;
+      if (reply.state === 'view') await rosters.reach(reply.view, signal);
+      if (reply.state !== 'done') continue;
+      const { outcome } = reply;
+      this.learn(outcome);
+      // Any other outcome is a round that has completed after this member's call for it had failed.
+      this.hasMissed = outcome.kind !== 'recovery';
+      if (this.hasMissed) continue;
+      const size = rosters.at(outcome.view).ids.length;
+      return { ...((await this.readOutcome(outcome, size)) as Regrouping), view: outcome.view };
+    }
   }
 
   private regroup(
