@@ -114,12 +114,6 @@ const allEnded = async (members: readonly TestMember[]): Promise<void> => {
     await members[count]?.ended.catch(() => undefined);
 };
 
-const startAnywhere = async (options: ClusterOptions): Promise<TestCluster> => {
-  if (options.directory === undefined) return startInMemory(options);
-  const { startInDirectory } = await import('./directory.ts');
-  return startInDirectory(options, options.directory);
-};
-
 /**
  * Starts a cluster inside this process, and resolves once all its members have joined. They have
  * the interface of `join`. By default they use files in memory and virtual time, so a test can kill
@@ -143,6 +137,7 @@ export const startCluster = async <P extends Procedures = Procedures>(
 ): Promise<TestCluster<P>> => {
   if (!Number.isSafeInteger(options.masters) || options.masters < 1)
     throw new FlockstepError('E_USAGE', 'a cluster has at least one master');
-  // The procedures only give `call` its types.
-  return (await startAnywhere(options)) as unknown as TestCluster<P>;
+  if (options.directory === undefined) return startInMemory(options);
+  const { startInDirectory } = await import('./directory.ts');
+  return startInDirectory(options, options.directory);
 };

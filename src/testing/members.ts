@@ -38,7 +38,8 @@ export interface ClusterOptions<P = Procedures> {
 }
 
 /** A member of a test cluster. In memory, it can also be killed or paused. */
-export interface TestMember<P = Procedures> extends Cluster<P> {
+// oxlint-disable-next-line typescript/no-explicit-any -- As for `Cluster`.
+export interface TestMember<P = any> extends Cluster<P> {
   /** Ends the member abruptly, like SIGKILL. */
   kill(): void;
   /** Like SIGSTOP now and SIGCONT after `durationMs`. */
@@ -46,7 +47,8 @@ export interface TestMember<P = Procedures> extends Cluster<P> {
 }
 
 /** A running cluster of `startCluster`. */
-export interface TestCluster<P = Procedures> {
+// oxlint-disable-next-line typescript/no-explicit-any -- As for `Cluster`.
+export interface TestCluster<P = any> {
   /** In the order in which they were started. */
   readonly members: readonly TestMember<P>[];
   /** Starts another member and resolves once it has joined. Requires the option `join`. */
