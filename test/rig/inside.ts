@@ -3,6 +3,7 @@
  * whatever reason, the kernel ends what it has started, and its mounts and networks are gone.
  *
  *   node dist/test/rig/inside.js NAME DIRECTORY RECORD [short|full|latency|calls|locks|commands|operations|faults|shell] [FAULT…]
+ *   node dist/test/rig/inside.js NAME DIRECTORY RECORD kmeans PROJECT
  *
  * Everything of the rig stands below PLACE, as whoever is inside sees it: no record names a directory
  * of this one machine.
@@ -27,6 +28,7 @@ import {
   seeLatency,
   seeRefusal,
 } from './scenarios.ts';
+import { runKmeans } from './kmeans.ts';
 import { seeLockKinds } from './lock-kinds.ts';
 import { countOperations } from './operations.ts';
 import { useFromSecondClient } from './second-client.ts';
@@ -147,6 +149,8 @@ const examine = async (
   if (options.depth === 'operations') return { ...facts, operations: await countOperations(rig) };
   if (options.depth === 'calls')
     return { ...facts, calls: await step('durable calls', () => seeDurableCalls(rig)) };
+  if (options.depth === 'kmeans')
+    return { ...facts, kmeans: await runKmeans(rig, options.directory, options.only[0] ?? '') };
   if (options.depth === 'items') {
     const tree = await step('small job', () => doJob(rig, treeJob(options.directory)));
     const bag = await step('small items', () => doJob(rig, bagJob(options.directory)));

@@ -16,6 +16,7 @@ export type Depth =
   | 'locks'
   | 'commands'
   | 'operations'
+  | 'kmeans'
   | 'faults'
   | 'shell';
 

@@ -1,0 +1,140 @@
+/**
+ * Starts the programs of docs/examples/kmeans, and says what they must print.
+ *
+ * A wrong round in the middle can still lead to the right centres, so every round is compared. The
+ * coordinates are integers, whose sums are exact in any order.
+ */
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+
+export const LANGUAGES = ['TypeScript', 'Python'] as const;
+export type Language = (typeof LANGUAGES)[number];
+
+export const MEMBERS = 3;
+const CENTRES = 4;
+const ROUND_AFTER_DEATH = 4;
+/** In a guest kernel on a busy machine, a member may need more than a minute to start. */
+const PATIENT = ['FLOCKSTEP_JOIN_TIMEOUT=600', 'FLOCKSTEP_CLUSTER_TIMEOUT=240'];
+
+export interface Death {
+  /** With null, nobody dies. */
+  readonly rank: number | null;
+  /** An empty directory that all members see. */
+  readonly gate: string;
+  /** Whether the survivors begin their next round only after the group has changed. */
+  readonly isNoticedFirst: boolean;
+}
+
+/** Both preludes wait until all members have ended a round. Then the victim kills its agent and itself. */
+const NODE_PRELUDE = `
+import { subscribe } from 'node:diagnostics_channel';
+import { readdirSync, writeFileSync } from 'node:fs';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { Cluster } from 'flockstep';
+
+const { rank, gate, isNoticedFirst } = JSON.parse(process.env.DEATH);
+const children = [];
+subscribe('child_process', (child) => children.push(child.process));
+const { allreduce } = Cluster.prototype;
+let round = 0;
+Cluster.prototype.allreduce = async function (...words) {
+  if (++round === ${ROUND_AFTER_DEATH}) {
+    writeFileSync(gate + '/' + this.rank, '');
+    if (this.rank === rank) {
+      while (readdirSync(gate).length < ${MEMBERS}) await sleep(50);
+      for (const { pid } of [...children, process]) process.kill(pid, 'SIGKILL');
+    }
+    while (isNoticedFirst && this.size === ${MEMBERS}) await sleep(50);
+  }
+  return allreduce.apply(this, words);
+};
+`;
+
+const PYTHON_PRELUDE = `
+import itertools, json, os, runpy, signal, sys, time
+from flockstep import Master
+
+death = json.loads(os.environ["DEATH"])
+rounds, allreduce = itertools.count(1), Master.allreduce
+
+def dying(self, *words):
+    if next(rounds) == ${ROUND_AFTER_DEATH}:
+        open(f"{death['gate']}/{self.rank}", "w").close()
+        if self.rank == death["rank"]:
+            while len(os.listdir(death["gate"])) < ${MEMBERS}:
+                time.sleep(0.05)
+            for pid in self._lines.agent.pid, os.getpid():
+                os.kill(pid, signal.SIGKILL)
+        while death["isNoticedFirst"] and self.size == ${MEMBERS}:
+            time.sleep(0.05)
+    return allreduce(self, *words)
+
+Master.allreduce = dying
+del sys.argv[0]
+runpy.run_path(sys.argv[0], run_name="__main__")
+`;
+
+export const writePreludes = (project: string): void => {
+  writeFileSync(join(project, 'dying.mjs'), NODE_PRELUDE);
+  writeFileSync(join(project, 'dying.py'), PYTHON_PRELUDE);
+};
+
+/** `project` has the examples, the preludes, points.txt, the installed package and `venv`. */
+export const commandOf = (project: string, language: Language, death?: Death): string[] => {
+  const own = (name: string): string => join(project, name);
+  const [interpreter, prelude, program] =
+    language === 'TypeScript'
+      ? [process.execPath, `--import=${own('dying.mjs')}`, own('kmeans.js')]
+      : [own('venv/bin/python3'), own('dying.py'), own('kmeans.py')];
+  const start =
+    death === undefined ? [interpreter] : [`DEATH=${JSON.stringify(death)}`, interpreter, prelude];
+  return ['env', ...PATIENT, ...start, program, own('points.txt'), `${CENTRES}`];
+};
+
+type Point = readonly [x: number, y: number];
+
+const squareBetween = ([x, y]: Point, [u, v]: Point): number => (x - u) ** 2 + (y - v) ** 2;
+
+const meanOf = (points: readonly Point[]): Point => [
+  points.reduce((sum, [x]) => sum + x, 0) / points.length,
+  points.reduce((sum, [, y]) => sum + y, 0) / points.length,
+];
+
+/** Lloyd's algorithm in one process. Returns how far the centres move in each round, and their end. */
+const sequential = (points: readonly Point[]): { moves: number[]; centres: Point[] } => {
+  let centres = points.slice(0, CENTRES);
+  const moves: number[] = [];
+  while (moves.at(-1) !== 0) {
+    const before = centres;
+    const nearestTo = (point: Point): Point =>
+      before.reduce((a, b) => (squareBetween(point, b) < squareBetween(point, a) ? b : a));
+    let square = 0;
+    centres = before.map((centre) => {
+      const mean = meanOf(points.filter((point) => nearestTo(point) === centre));
+      square = Math.max(square, squareBetween(mean, centre));
+      return mean;
+    });
+    moves.push(Math.sqrt(square));
+  }
+  return { moves, centres };
+};
+
+/** What all members print together for the text of points.txt. */
+export const expectedOutput = (
+  text: string,
+  size: number,
+  gone?: { readonly rank: number; readonly host: string },
+): string => {
+  const points = [...text.matchAll(/(\d+) (\d+)/g)].map(([, x, y]): Point => [
+    Number(x),
+    Number(y),
+  ]);
+  const { moves, centres } = sequential(points);
+  const lines = moves.map((moved, before) => {
+    const left = gone !== undefined && before + 1 >= ROUND_AFTER_DEATH ? size - 1 : size;
+    return `round ${before + 1}: group of ${left}, moved ${moved.toFixed(4)}`;
+  });
+  if (gone !== undefined)
+    lines.splice(ROUND_AFTER_DEATH - 1, 0, `rank ${gone.rank} on ${gone.host} is gone`);
+  return [...lines, ...centres.map(([x, y]) => `${x.toFixed(4)} ${y.toFixed(4)}`), ''].join('\n');
+};
