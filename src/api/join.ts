@@ -6,12 +6,13 @@
  * member keeps this process alive until the member has ended. The other members may notice a killed
  * agent only after the member TTL.
  */
+import { isatty } from 'node:tty';
 import { Cluster, type MemberOptions } from '../agent/cluster.ts';
 import type { AgentChannel } from '../agent/channel.ts';
 import type { Procedures } from '../agent/procedures.ts';
 import { memberFiles } from '../fs/member-files.ts';
-import { placementOf } from '../site/launcher.ts';
-import { FlockstepError, messageOf } from '../records/errors.ts';
+import { isInSlurmShell, isOneOfSeveral, placementOf } from '../site/launcher.ts';
+import { FlockstepError, isFlockstepError, messageOf } from '../records/errors.ts';
 import { Child } from '../process/child.ts';
 import { forEachLine } from '../words/lines.ts';
 import type { LockOption } from '../records/lock-kinds.ts';
@@ -79,11 +80,13 @@ export interface JoinOptions<P = Procedures> extends MemberOptions<P> {
 /** This much of the agent's standard error is kept, as the cause if it exits without a message. */
 const STDERR_CHARACTERS_MAX = 2000;
 
-/** An environment that contradicts itself counts, so that the agent names the contradiction. */
-const isOneOfSeveralTasks = (): boolean => {
-  const launched = placementOf(process.env);
-  return launched.kind === 'task' ? launched.placement.size > 1 : launched.kind === 'refused';
-};
+const isPlacedByLauncher = ({ size, join }: JoinOptions<unknown>): boolean =>
+  size === undefined &&
+  join !== true &&
+  isOneOfSeveral(placementOf(process.env)) &&
+  !isInSlurmShell(process.env, [0, 1, 2].some(isatty));
+
+const isInUse = (error: unknown): boolean => isFlockstepError(error) && error.code === 'E_IN_USE';
 
 const specOf = (options: JoinOptions<unknown>): JobSpec => {
   const seconds = (ms: number | undefined): number | undefined =>
@@ -113,7 +116,7 @@ const specOf = (options: JoinOptions<unknown>): JobSpec => {
     'shutdown-grace': seconds(options.shutdownGraceMs),
     'cluster-key': options.clusterKey,
     input: options.input,
-    join: options.join ?? (options.size === undefined && !isOneOfSeveralTasks()),
+    join: options.join ?? (options.size === undefined && !isPlacedByLauncher(options)),
     'fail-fast': options.failFast === true,
     create: options.create === true,
     feedback: options.feedback === true,
@@ -170,5 +173,11 @@ export const join = async <P extends Procedures = Procedures>(
 ): Promise<Cluster<P>> => {
   if (options.dir === '' || options.output === '')
     throw new FlockstepError('E_USAGE', 'dir and output are paths');
-  return Cluster.enter(new ProcessChannel(specOf(options)), memberFiles, options);
+  try {
+    return await Cluster.enter(new ProcessChannel(specOf(options)), memberFiles, options);
+  } catch (error) {
+    if (!isInUse(error) || !isPlacedByLauncher(options)) throw error;
+    const remedy = "a launcher's tasks begin a run of their own, unless they give join: true";
+    throw new FlockstepError('E_IN_USE', `${messageOf(error)}; ${remedy}`);
+  }
 };

@@ -10,7 +10,7 @@ import type { ValuesSpec } from '../inputs/values/load.ts';
 import type { TableOptions } from '../inputs/values/table.ts';
 import { beginOfSources, sourcesOf } from '../records/items/combinations.ts';
 import { MASTER_DEFAULTS, type MasterOptions } from '../master/options.ts';
-import type { Launched } from '../site/launcher.ts';
+import { isOneOfSeveral, type Launched } from '../site/launcher.ts';
 import type { Parsed } from './parse.ts';
 import { FLAGS, optionsOfFlags, WORKERS_MAX, type FlagValues } from './flags.ts';
 import { isColumn, plainValue } from './values.ts';
@@ -295,7 +295,7 @@ const forwardedFlags = ({ flags, typed }: Parsed): JobFlags =>
 /** An agent that neither its options nor a launcher place joins whoever is there. */
 export const withJoinByDefault = (parsed: Parsed, launched: Launched): Parsed => {
   const { values } = parsed;
-  const isPlaced = launched.kind !== 'none' || (values.size ?? values.rank) !== undefined;
+  const isPlaced = isOneOfSeveral(launched) || (values.size ?? values.rank) !== undefined;
   return isPlaced ? parsed : { ...parsed, values: { ...values, join: true } };
 };
 

@@ -279,3 +279,17 @@ export const placementOf = (given: Environment): Launched => {
   }
   return chosen === null ? { kind: 'none', run: job } : { kind: 'task', placement: chosen, job };
 };
+
+/** An environment that contradicts itself counts, so that the contradiction is reported. */
+export const isOneOfSeveral = (launched: Launched): boolean =>
+  launched.kind === 'task' ? launched.placement.size > 1 : launched.kind === 'refused';
+
+/**
+ * Whether this process runs in the shell of `srun --pty`. That shell is task 0 of its step, but the other
+ * tasks do not run what the user types. A later `srun` inherits the variable, but gives no terminal.
+ */
+export const isInSlurmShell = (environment: Environment, hasTerminal: boolean): boolean => {
+  const launched = placementOf(environment);
+  const isOfSlurm = launched.kind === 'task' && launched.placement.launcher === 'Slurm';
+  return isOfSlurm && hasTerminal && environment['SLURM_PTY_PORT'] !== undefined;
+};

@@ -6,7 +6,7 @@ import { join, resolve } from 'node:path';
 import { test } from 'node:test';
 import { parse } from '../../src/options/parse.ts';
 import { quotaIn } from '../../src/site/control-group.ts';
-import { placementOf, runIdOf, type Launched } from '../../src/site/launcher.ts';
+import { isInSlurmShell, placementOf, runIdOf, type Launched } from '../../src/site/launcher.ts';
 import { processorsGiven, processorsHere } from '../../src/site/processors.ts';
 import { placeOfMaster } from '../../src/options/settings.ts';
 import { isRunId } from '../../src/records/ids.ts';
@@ -398,4 +398,14 @@ test('O4: --size alone is enough where the environment is incomplete or contradi
   assert.deepEqual(placed(inherited, '--size', '4'), [null, 4, '77']);
   const torque = { PBS_JOBID: '5.head', PBS_TASKNUM: '2', PBS_VNODENUM: '1' };
   assert.deepEqual(placed(torque, '--size', '2'), [null, 2, '5.head']);
+});
+
+test('the shell of srun --pty is told from the tasks that it starts', () => {
+  const task = { SLURM_JOB_ID: '7', SLURM_STEP_ID: '0', SLURM_PROCID: '0', SLURM_NTASKS: '4' };
+  const shell = { ...task, SLURM_PTY_PORT: '40000' };
+  const ofMpirun = { ...shell, OMPI_COMM_WORLD_RANK: '0', OMPI_COMM_WORLD_SIZE: '2' };
+  assert.equal(isInSlurmShell(shell, true), true);
+  assert.equal(isInSlurmShell(shell, false), false);
+  assert.equal(isInSlurmShell(task, true), false);
+  assert.equal(isInSlurmShell(ofMpirun, true), false);
 });
