@@ -119,13 +119,20 @@ export class Agent {
     const { clock, send, workers, writeFile } = this.world;
     this.pool = new ClientPool({ size: workers, clock, send, writeFile });
     this.maps = new OpenMaps(this.pool, send);
-    this.served = new Served(send);
+    this.served = new Served((request) => {
+      send(request);
+      this.onRoom();
+    });
     this.ended = this.ending.promise;
   }
 
-  /** False while too many requests are open. The caller should then stop reading lines. */
+  /**
+   * False while too many requests are open. The caller should then stop reading lines. If the agent waits
+   * for a line of the client, the open requests may depend on it, so there is room.
+   */
   get hasRoom(): boolean {
-    return this.openRequests.size < OPEN_REQUESTS_MAX;
+    const awaitsClient = this.served.isAwaited || this.group?.store.isAwaited === true;
+    return awaitsClient || this.openRequests.size < OPEN_REQUESTS_MAX;
   }
 
   /** Sets the listener that is called when `hasRoom` becomes true again. */
@@ -324,7 +331,7 @@ export class Agent {
     this.openRequests.get(id)?.end();
     if (!this.openRequests.delete(id)) return;
     sendAnswer();
-    if (this.openRequests.size === OPEN_REQUESTS_MAX - 1) this.onRoom();
+    if (this.openRequests.size >= OPEN_REQUESTS_MAX - 1) this.onRoom();
   }
 
   private async publish(request: AgentRequestOf<'publish'>): Promise<AgentMessage> {

@@ -286,8 +286,14 @@ export class Cluster<P = any> {
   /** Resolves to the value of the member `root`, on every member. The others' `value` is ignored. */
   async broadcast<T>(value: T, root = 0, options: WaitOptions = {}): Promise<T> {
     const isRoot = this.rank === root;
-    const values = await this.collect<T>('broadcast', isRoot ? value : null, options, root);
-    return (isRoot ? (value ?? null) : values[root]) as T;
+    // The root gets a copy too, so that the members stay alike if they change what they get.
+    let own: unknown = null;
+    const contribution = (): { value: unknown } => {
+      if (isRoot) own = this.transfer.copy(value ?? null);
+      return { value: own };
+    };
+    const values = await this.group.exchange({ kind: 'broadcast', root, contribution }, options);
+    return (isRoot ? own : values[root]) as T;
   }
 
   /**

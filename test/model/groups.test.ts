@@ -127,6 +127,10 @@ test('a value is copied when it is passed, so the program may change it at once'
   const exchanged = a.exchange<Float64Array>(numbers);
   numbers.fill(1);
   assert.deepEqual(await exchanged, [new Float64Array(9_000)]);
+  const sent = { numbers };
+  const broadcast = a.broadcast(sent);
+  numbers.fill(2);
+  assert.deepEqual(await broadcast, { numbers: new Float64Array(9_000).fill(1) });
 });
 
 for (const damage of ['changed', 'cut short', 'removed'])

@@ -238,3 +238,18 @@ test('members take their place from a launcher, unless their options give it', a
   );
   await Promise.all(clusters.map((each) => each.leave()));
 });
+
+test('more operations at once than the agent takes in do not block each other', async (context) => {
+  const procedures = { echo: { effect: 'none', run: (args: object) => args } } as const;
+  const clusters = await members(context, makeGround(context, 0), 2, { procedures });
+  const many = <T>(operation: (index: number) => Promise<T>): Promise<T[]> =>
+    Promise.all(Array.from({ length: 300 }, (_, index) => operation(index)));
+  await Promise.all(
+    clusters.map(async (each) => {
+      const answers = await many((index) => each.call(1 - each.rank, 'echo', { index }));
+      assert.ok(answers.every((answer) => answer.kind === 'replied' && answer.ok));
+      const values = await many((index) => each.broadcast(Int16Array.of(index)));
+      assert.deepEqual(values.at(-1), Int16Array.of(299));
+    }),
+  );
+});

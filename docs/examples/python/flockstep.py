@@ -16,6 +16,7 @@ import array
 import atexit
 import base64
 import contextlib
+import copy
 import decimal
 import dis
 import errno
@@ -1093,7 +1094,8 @@ class Master(Messages):
         place = self._place
         is_root = place.rank == root
         payloads = self._round("broadcast", place, root, deadline, value if is_root else None)
-        return value if is_root else payloads[root]
+        # The root gets a copy too, so that the members stay alike if they change what they get.
+        return copy.deepcopy(value) if is_root else payloads[root]
 
     def gather(self, value: _T, root: int = 0, deadline: float | None = None) -> list[_T] | None:
         """Gives the member `root` the values of all members, by rank, and the others None."""

@@ -27,6 +27,11 @@ export class Served {
     this.send = send;
   }
 
+  /** Whether the client owes a response. */
+  get isAwaited(): boolean {
+    return this.openRequests.size > 0;
+  }
+
   /** Throws E_USAGE for a reserved or duplicate name, or too many procedures. */
   declare(declared: Declared): void {
     const { procedure: name } = declared;

@@ -4,7 +4,7 @@ import { messageOf, storeError } from '../../records/errors.ts';
 import type { Packed } from '../../records/generated/agent-request.ts';
 import { whyUnparsable } from '../../words/wire-text.ts';
 import type { ItemFiles } from '../channel.ts';
-import { damagedValue, packParts, partsOf, sizeOf, unpack, Unpacker } from './pack.ts';
+import { damagedValue, pack, packParts, partsOf, sizeOf, unpack, Unpacker } from './pack.ts';
 
 /** A value as a line has it. `packed` takes the place of `json`. */
 export interface LineValue {
@@ -18,6 +18,8 @@ export type Outgoing = () => Promise<LineValue>;
 /** A larger value gets a file. As base64, this much still fits an envelope. */
 export const INLINE_BYTES_MAX = 32 * 1024;
 const PART_BYTES = 4 * 1024 * 1024;
+/** More arrays are joined before they are written, because each costs a system call. */
+const CHUNKS_MAX = 64;
 /** The levels that a request puts around a value. */
 const REQUEST_LEVELS = '[[[[';
 
@@ -25,18 +27,33 @@ export class Transfer {
   /** The beginning of the paths to write. The agent names it when the job is open. */
   prefix = '';
   private readonly files: ItemFiles;
+  /** The results of `copy`, which the program cannot change while they are written. */
+  private readonly copies = new WeakSet<object>();
   private written = 0;
 
   constructor(files: ItemFiles) {
     this.files = files;
   }
 
+  /** The value as a receiver would get it. The caller keeps it from the program until it is sent. */
+  copy(value: unknown): unknown {
+    const chunks = pack(value);
+    const unpacker = new Unpacker(sizeOf(chunks));
+    for (const chunk of chunks) unpacker.push(chunk);
+    const copy = unpacker.finish();
+    if (copy instanceof Object) this.copies.add(copy);
+    return copy;
+  }
+
   /** Throws E_USAGE for a value that would change, and E_BUDGET for one that is too large. */
   prepare(value: unknown, inlineBytesMax = INLINE_BYTES_MAX): Outgoing {
     const parts = partsOf(value);
     const chunks = packParts(parts);
-    const bytes = Buffer.concat(chunks, sizeOf(chunks));
-    if (bytes.length > inlineBytesMax) return () => this.write(bytes);
+    const isCopy = value instanceof Object && this.copies.delete(value);
+    const isLarge = sizeOf(chunks) > inlineBytesMax;
+    if (isLarge && isCopy && chunks.length <= CHUNKS_MAX) return () => this.write(chunks);
+    const bytes = Buffer.concat(chunks);
+    if (isLarge) return () => this.write([bytes]);
     const isJson =
       parts.marks.length === 0 && whyUnparsable(REQUEST_LEVELS + bytes.toString()) === '';
     const inline = isJson
@@ -53,7 +70,7 @@ export class Transfer {
       if (packed !== undefined) return { json: {}, packed };
       if (typeof json === 'object' && json !== null && !Array.isArray(json))
         return { json: json as Record<string, unknown> };
-      const base64 = Buffer.concat(packParts(partsOf(json))).toString('base64');
+      const base64 = Buffer.concat(pack(json)).toString('base64');
       return { json: {}, packed: { base64 } };
     };
   }
@@ -79,16 +96,17 @@ export class Transfer {
     return unpacker.finish();
   }
 
-  private async write(bytes: Buffer): Promise<LineValue> {
+  private async write(chunks: readonly Uint8Array[]): Promise<LineValue> {
     this.written += 1;
     const path = `${this.prefix}${this.written}.value`;
     const hash = createHash('sha256');
     function* hashedParts(): Generator<Uint8Array> {
-      for (let start = 0; start < bytes.length; start += PART_BYTES) {
-        const part = bytes.subarray(start, start + PART_BYTES);
-        hash.update(part);
-        yield part;
-      }
+      for (const chunk of chunks)
+        for (let start = 0; start < chunk.length; start += PART_BYTES) {
+          const part = chunk.subarray(start, start + PART_BYTES);
+          hash.update(part);
+          yield part;
+        }
     }
     try {
       await (this.files.writeParts?.(path, hashedParts()) ??
@@ -96,6 +114,6 @@ export class Transfer {
     } catch (error) {
       throw storeError('write', path, error);
     }
-    return { json: null, packed: { path, bytes: bytes.length, sha256: hash.digest('hex') } };
+    return { json: null, packed: { path, bytes: sizeOf(chunks), sha256: hash.digest('hex') } };
   }
 }
