@@ -372,7 +372,14 @@ export class Agent {
   private end(outcome: MasterOutcome): void {
     if (this.state === 'ended') return;
     this.state = 'ended';
-    const cause = outcome.error === null ? '' : `: ${outcome.error.message}`;
+    const isByOther =
+      outcome.error?.code === 'E_INTERRUPTED' &&
+      this.group?.link.isFailFast === true &&
+      this.askedToLeave === null;
+    const hint = isByOther
+      ? ' (with fail-fast, a member whose program ends or dies stops all)'
+      : '';
+    const cause = outcome.error === null ? '' : `: ${outcome.error.message}${hint}`;
     const gone = new FlockstepError('E_INTERRUPTED', `the master has ended${cause}`);
     for (const id of this.openRequests.keys()) this.refuse(id, gone);
     this.openRequests.clear();

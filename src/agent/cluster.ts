@@ -345,7 +345,8 @@ export class Cluster<P = any> {
    *   sums = await cluster.allreduce(sumsOfShare(cluster.rank, cluster.size), add);
    * } catch (error) {
    *   if (!isFlockstepError(error) || error.code !== 'E_EXCHANGE') throw error;
-   *   const { gone } = await cluster.recover();
+   *   const { gone, joined } = await cluster.recover();
+   *   if (joined.length > 0) throw new Error('a new member lacks the state of the others');
    * }
    */
   recover(options: WaitOptions = {}): Promise<Recovery> {

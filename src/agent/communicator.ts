@@ -11,6 +11,8 @@ export interface ReceivedMessage<Data = unknown> {
    * made, and another member has its rank.
    */
   readonly from: number;
+  /** The sender's id. The property is not enumerable. */
+  readonly sender?: string;
   readonly tag: number;
   readonly data: Data;
 }
@@ -48,7 +50,8 @@ const unwrapped = (data: unknown): unknown => {
  *
  * Its ranks are those of the moment when it was made, and never shift. Two members can use it for as long
  * as both live, whoever else joins or leaves. Messages from one sender are received in the order of
- * sending, each at most once, and also after their sender has left.
+ * sending, each at most once, and also after their sender has left. A communicator that is made after
+ * `recover` gets no message that was sent before it.
  *
  * @example
  * const world = cluster.communicator();
@@ -63,6 +66,7 @@ export class Communicator {
   readonly members: readonly string[];
   private readonly client: GroupClient;
   private readonly view: number;
+  private readonly recovery: number;
 
   /** @internal Use `Cluster.communicator`. */
   constructor(
@@ -74,6 +78,7 @@ export class Communicator {
     this.size = place.members.length;
     this.members = place.members;
     this.view = place.view;
+    this.recovery = client.recovery;
   }
 
   /**
@@ -93,9 +98,9 @@ export class Communicator {
   }
 
   /**
-   * Takes the first matching message, and waits if there is none. It rejects with the reason `view`
-   * instead of waiting for a member that is gone. Without `from`, it does so once any member has joined,
-   * or has ended without calling `leave`; a new communicator then goes on.
+   * Takes the first matching message, and waits if there is none. It rejects with the reason `view` instead
+   * of waiting for a member that is gone, and with `broken` for one that is recovering. Without `from`, it
+   * also rejects once any member has joined, or is gone with its work undone; a new communicator then goes on.
    */
   async receive<Data = unknown>(
     filter: MessageFilter = {},
@@ -105,7 +110,10 @@ export class Communicator {
       { type: 'receive', ...this.fieldsOf(filter) },
       options,
     );
-    return { ...message, data: unwrapped(message.data) as Data };
+    const { from, sender, tag, data } = message;
+    return Object.defineProperty({ from, tag, data: unwrapped(data) as Data }, 'sender', {
+      value: sender,
+    });
   }
 
   /** Describes the first matching message without removing it. Resolves to null if none matches. */
@@ -118,6 +126,7 @@ export class Communicator {
   private fieldsOf({ from, tag }: MessageFilter): Omit<AgentRequestOf<'probe'>, 'type' | 'id'> {
     return {
       view: this.view,
+      recovery: this.recovery,
       ...(typeof from === 'string' && { member: from }),
       ...(typeof from === 'number' && { from }),
       ...(tag === undefined ? {} : { tag }),

@@ -31,6 +31,8 @@ const packedField = ({ packed }: LineValue): Pick<LineValue, 'packed'> & object 
 const shareOf = (value: LineValue): object => ({ payload: value.json, ...packedField(value) });
 
 export class GroupClient {
+  /** Identifies the program's last recovery. */
+  recovery = 0;
   private readonly lines: Lines;
   private readonly transfer: Transfer;
   private readonly viewNow: () => number;
@@ -86,12 +88,13 @@ export class GroupClient {
 
   async recover(options: WaitOptions): Promise<AgentMessageOf<'recovered'>['group']> {
     options.signal?.throwIfAborted();
-    const { group } = (await this.ask(
+    const { group, recovery } = (await this.ask(
       async () => ({ type: 'recover' }),
       options,
     )) as AgentMessageOf<'recovered'>;
     this.toldViews.collectives = this.viewNow();
     this.toldViews.ranks = this.viewNow();
+    this.recovery = recovery;
     return group;
   }
 
@@ -101,7 +104,7 @@ export class GroupClient {
     options: WaitOptions,
   ): Promise<void> {
     options.signal?.throwIfAborted();
-    const outgoing = this.transfer.prepare(data);
+    const outgoing = this.transfer.prepare(data, INLINE_BYTES_MAX, 1);
     const question = async (): Promise<Question> => {
       const value = await outgoing();
       return { type: 'send', ...head, data: value.json, ...packedField(value) } as Question;
@@ -112,12 +115,12 @@ export class GroupClient {
   async receive(
     question: Question,
     options: WaitOptions,
-  ): Promise<{ readonly from: number; readonly tag: number; readonly data: unknown }> {
+  ): Promise<Pick<AgentMessageOf<'received'>, 'from' | 'sender' | 'tag'> & { data: unknown }> {
     options.signal?.throwIfAborted();
     const answer = await this.told(orAbort(this.lines.ask(question, options), options));
-    const { from, tag, data: json, packed, receipt } = answer as AgentMessageOf<'received'>;
+    const { from, sender, tag, data: json, packed, receipt } = answer as AgentMessageOf<'received'>;
     const [data] = await this.read([{ json, packed }], receipt);
-    return { from, tag, data };
+    return { from, sender, tag, data };
   }
 
   async probe(question: Question): Promise<AgentMessageOf<'probed'>['message']> {

@@ -7,7 +7,7 @@
  * agent only after the member TTL.
  */
 import { isatty } from 'node:tty';
-import { Cluster, type MemberOptions } from '../agent/cluster.ts';
+import { Cluster, type ClusterEvent, type MemberOptions } from '../agent/cluster.ts';
 import type { AgentChannel } from '../agent/channel.ts';
 import type { Procedures } from '../agent/procedures.ts';
 import { memberFiles } from '../fs/member-files.ts';
@@ -87,6 +87,16 @@ const isPlacedByLauncher = ({ size, join }: JoinOptions<unknown>): boolean =>
   !isInSlurmShell(process.env, [0, 1, 2].some(isatty));
 
 const isInUse = (error: unknown): boolean => isFlockstepError(error) && error.code === 'E_IN_USE';
+
+/** A map cannot see what its function captures, so a program that does not listen is warned once. */
+const warnOfReuse = (): ((event: ClusterEvent) => void) => {
+  let hasWarned = false;
+  return (event) => {
+    if (hasWarned || event.type !== 'notice' || event.kind !== 'reused') return;
+    hasWarned = true;
+    process.emitWarning(event.text, 'ResumeWarning');
+  };
+};
 
 const specOf = (options: JoinOptions<unknown>): JobSpec => {
   const seconds = (ms: number | undefined): number | undefined =>
@@ -173,8 +183,9 @@ export const join = async <P extends Procedures = Procedures>(
 ): Promise<Cluster<P>> => {
   if (options.dir === '' || options.output === '')
     throw new FlockstepError('E_USAGE', 'dir and output are paths');
+  const member = { ...options, onEvent: options.onEvent ?? warnOfReuse() };
   try {
-    return await Cluster.enter(new ProcessChannel(specOf(options)), memberFiles, options);
+    return await Cluster.enter(new ProcessChannel(specOf(options)), memberFiles, member);
   } catch (error) {
     if (!isInUse(error) || !isPlacedByLauncher(options)) throw error;
     const remedy = "a launcher's tasks begin a run of their own, unless they give join: true";

@@ -163,12 +163,41 @@ test('a communicator keeps its ranks and messages when others leave', async (con
   assert.equal((await a.communicator().probe())?.from, -1);
   assert.deepEqual(await root.receive({ from: 1 }), { from: 1, tag: 7, data: 'of 1' });
   await assert.rejects(root.receive({ from: 1 }), failure('view'));
-  const fromAnybody = assert.rejects(root.receive(), { ...failure('view'), message: /call leave/ });
+  const fromAnybody = assert.rejects(root.receive(), {
+    ...failure('view'),
+    message: /new communicator/,
+  });
   const fromLast = root.receive({ from: d.id });
   await c[Symbol.asyncDispose]();
   await fromAnybody;
   await last.send(0, 9, 'again');
   assert.equal((await fromLast).data, 'again');
+});
+
+test('a receive from anybody fails if a member leaves without answering the last message to it', async (context) => {
+  const { a, b } = await start(context, 3);
+  const world = a.communicator();
+  await world.send(1, 0, 'a task');
+  const failed = assert.rejects(world.receive(), failure('view'));
+  await b.leave();
+  await failed;
+});
+
+test('a recovery ends the wait for a recovering member, and separates the messages before it', async (context) => {
+  const { a, b, c, d } = await start(context, 4);
+  const [middle, last] = [c.communicator(), d.communicator()];
+  await last.send(2, 0, 'border of the failed round');
+  const waiting = [b, c, d].map(async (each) => {
+    const left = each.communicator().receive({ from: each.rank - 1 });
+    await assert.rejects(left, failure(each === b ? 'view' : 'broken'));
+    await each.recover();
+    if (each === d) await d.communicator().send(c.id, 0, 'border of the repeated round');
+  });
+  a.kill();
+  await Promise.all(waiting);
+  const message = await c.communicator().receive({ from: d.rank });
+  assert.deepEqual([message.data, message.sender], ['border of the repeated round', d.id]);
+  assert.equal((await middle.receive({ from: 3 })).data, 'border of the failed round');
 });
 
 test('a call outlives a third member, and a rank never reaches another member unnoticed', async (context) => {

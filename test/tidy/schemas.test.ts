@@ -9,9 +9,9 @@ import { projectRoot } from './files.ts';
 
 /** Change a digest only after reading the schema's diff: a published field is a promise. */
 const PUBLISHED: Readonly<Record<string, string>> = {
-  'agent-message': '3e72fa9c7216bd5ac87a3db6319a37726148519bd3c2ac4726e89ab23f6e22d5',
-  'agent-request': '5b9d72864c202b52c71b31853bd139ec75d809e0a527f7515e775b1c66ee92ec',
-  'packed-header': '1c6094b9dee53c8feed9871adb6b433449f343203537cf003db25ab0457c836f',
+  'agent-message': '388f0b58fe2847f9f0eb3f7fdd4cdd941c959f4f83a8c8dad4c79dff7b8d4a57',
+  'agent-request': '07a07e7bfee0ee0aa7a881432c4b1448671788f8bddb36298c4d6f256096c9a1',
+  'packed-header': '35d7fd671c94082eb94baac01f4c88c2ebcf7d9ecd28374dd41cbcbf76892114',
   report: 'b817ef23fe0539ca4b0d796f6c65d262ec737a61b8c62b1c65e7b9c69325bf1d',
   result: '8f196ceb93f6c55c21d5f955257a50a33ca6ad17f53ba7720e04d659d1abe661',
   status: '92df16f85577a43961a75ebc11e56c2afe64b888836cee3abbcaee0d77b93c88',

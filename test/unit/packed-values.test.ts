@@ -10,7 +10,7 @@ const bytesOf = (value: unknown): Buffer => Buffer.concat(pack(value));
 test('a value arrives as it was sent, however its bytes are cut into chunks', () => {
   const leaf = fc.oneof(
     fc.jsonValue({ maxDepth: 1 }).map((value) => JSON.parse(JSON.stringify(value)) as unknown),
-    fc.constantFrom(undefined, -0, '\ud800', '\n'),
+    fc.constantFrom(undefined, -0, 2 ** 60, '\ud800', '\n'),
     fc.float64Array(),
     fc.float32Array(),
     fc.int16Array(),

@@ -137,7 +137,7 @@ class Parts:
 
     def _visit_float(self, value: float) -> float:
         if not math.isfinite(value):
-            self._refuse(float.__repr__(value), "put it into an array")
+            self._refuse(float.__repr__(value), "put it into a NumPy array or an array.array")
         if value.is_integer():
             self._is_rewritten = True
         return value
@@ -146,7 +146,7 @@ class Parts:
         """JavaScript must print the digits again, from the double that it has read."""
         size = abs(int(value))
         if size > 2**53 and (size >= 10**21 or decimal.Decimal(repr(float(size))) != size):
-            self._refuse("too large an integer", "put it into an array, or send it as a text")
+            self._refuse("too large an integer", "put it into a NumPy array, or send it as a text")
         return value
 
     def _visit_text(self, value: str) -> str:
@@ -392,8 +392,10 @@ def _line_of(request: Json) -> bytes:
     nullable = ("payload", "data", "on", "name", "state")
     given = {key: value for key, value in request.items() if value is not None or key in nullable}
     try:
-        return json.dumps(given, allow_nan=False, ensure_ascii=False).encode() + b"\n"
-    except ValueError as error:
+        # A rank or a tag may be an integer of NumPy.
+        text = json.dumps(given, allow_nan=False, ensure_ascii=False, default=operator.index)
+        return text.encode() + b"\n"
+    except (TypeError, ValueError) as error:
         raise FlockstepError("E_USAGE", f"{request['type']}: {error}") from None
 
 
@@ -467,6 +469,8 @@ def _restore(root: list[Any], mark: Json) -> None:
     holder, key = _place_of(root, mark)
     if mark["type"] == "negative-zero":
         holder[key] = -0.0
+    elif mark["type"] == "float":
+        holder[key] = float(holder[key])
     elif mark["type"] == "tuple":
         holder[key] = tuple(holder[key])
     elif mark["type"] == "keys":
@@ -660,6 +664,8 @@ class Collectives:
         self._lines, self._transfer = lines, transfer
         # After an interrupt the agent may have counted a round whose result the program lacks.
         self._was_interrupted = False
+        # Identifies the last recovery.
+        self.recovery = 0
 
     def run(
         self, kind: str, view: int, root: int | None, deadline: float | None,
@@ -675,7 +681,8 @@ class Collectives:
             raise
 
     def recover(self, deadline: float | None) -> Group:
-        group = self._lines.ask(deadline, type="recover")["group"]
+        answer = self._lines.ask(deadline, type="recover")
+        group, self.recovery = answer["group"], answer["recovery"]
         self._was_interrupted = False
         gone = tuple(GoneMember(each["id"], each["rank"], each["host"]) for each in group["gone"])
         members, joined = tuple(group["members"]), tuple(group["joined"])
@@ -839,10 +846,13 @@ class Place(NamedTuple):
 
 
 class Messages:
-    """A member is given by its id, or by its rank in `view`. None is the current view."""
+    """A member is given by its id, or by its rank in `view`. None is the current view.
 
-    def __init__(self, transfer: Transfer, view: int | None) -> None:
-        self._transfer, self._view = transfer, view
+    Messages that were sent before `recovery` are left out. None is the last recovery.
+    """
+
+    def __init__(self, transfer: Transfer, view: int | None, recovery: int | None) -> None:
+        self._transfer, self._view, self._recovery = transfer, view, recovery
 
     def send(self, to: int | str, tag: int, data: Any, deadline: float | None = None) -> None:
         """Returns when the message is in the receiver's inbox."""
@@ -857,7 +867,7 @@ class Messages:
     ) -> Message:
         """Waits for the first message that fits. None fits every source, or every tag."""
         wanted = self._address("from", source, tag)
-        answer = self._transfer.ask(deadline, type="receive", **wanted)
+        answer = self._transfer.ask(deadline, type="receive", recovery=self._recovery, **wanted)
         wrapped = self._transfer.value(answer, "data")
         data = base64.b64decode(wrapped["base64"]) if "base64" in wrapped else wrapped.get("json")
         message = Message(answer["from"], answer["tag"], data)
@@ -867,7 +877,7 @@ class Messages:
     def probe(self, source: int | str | None = None, tag: int | None = None) -> Any:
         """A dict with `from`, `tag` and `bytes` of the first message that fits, or None."""
         wanted = self._address("from", source, tag)
-        return self._transfer.ask(None, type="probe", **wanted)["message"]
+        return self._transfer.ask(None, type="probe", recovery=self._recovery, **wanted)["message"]
 
     def _address(self, rank_field: str, peer: int | str | None, tag: int | None) -> Json:
         field = "member" if isinstance(peer, str) else rank_field
@@ -877,8 +887,8 @@ class Messages:
 class Communicator(Messages):
     """Sends and receives with the ranks of one moment, which stay when members leave or join."""
 
-    def __init__(self, transfer: Transfer, place: Place) -> None:
-        super().__init__(transfer, place.view)
+    def __init__(self, transfer: Transfer, place: Place, recovery: int) -> None:
+        super().__init__(transfer, place.view, recovery)
         self.rank, self.size, self.members = place.rank, place.size, place.members
 
 
@@ -999,7 +1009,7 @@ class Master(Messages):
         self._held: dict[object, Item] = {}
         words = [*command, "agent", *_flags({"dir": dir, "output": output, **options})]
         self._lines = lines = Lines(words, self._take, self._announce)
-        Messages.__init__(self, Transfer(lines), None)
+        Messages.__init__(self, Transfer(lines), None, None)
         self._collectives = Collectives(lines, self._transfer)
         _watch_program()
         _open_masters.add(self)
@@ -1087,6 +1097,7 @@ class Master(Messages):
         return self._round(kind, self._place, None, deadline, payload)
 
     def barrier(self, deadline: float | None = None, kind: str = "barrier") -> list[Any]:
+        """Returns when all members have called it."""
         return self.exchange(None, deadline, kind)
 
     def broadcast(self, value: Any, root: int = 0, deadline: float | None = None) -> Any:
@@ -1123,6 +1134,7 @@ class Master(Messages):
     def allreduce(
         self, value: _T, reducer: Callable[[_T, _T], _T], deadline: float | None = None
     ) -> _T:
+        """Gives every member the values of all members, reduced in the order of their ranks."""
         values: list[_T] = self.exchange(value, deadline, "allreduce")
         return functools.reduce(reducer, values)
 
@@ -1132,7 +1144,7 @@ class Master(Messages):
 
     def communicator(self) -> Communicator:
         """Sends and receives with the current ranks, also after other members have left."""
-        return Communicator(self._transfer, self._place)
+        return Communicator(self._transfer, self._place, self._collectives.recovery)
 
     def _round(
         self, kind: str, place: Place, root: int | None, deadline: float | None, value: object

@@ -23,7 +23,7 @@ import { CARRIED_BYTES_MAX } from './value-store.ts';
 type Exchange = AgentRequestOf<'exchange'>;
 type Exchanged = AgentMessageOf<'exchanged'>;
 type Recovered = AgentMessageOf<'recovered'>;
-type Meeting = Regrouping & { readonly view: number };
+type Meeting = Regrouping & Pick<Outcome, 'view' | 'number'>;
 
 /**
  * How long a member keeps its own failure from the others, unless it begins another operation. A
@@ -256,7 +256,7 @@ export class Collectives {
   private async runRecovery(id: number, wait: Wait, answer: Deferred<Recovered>): Promise<void> {
     this.untold ??= await this.meet(wait);
     wait.signal.throwIfAborted();
-    const { survivors, former, view } = this.untold;
+    const { survivors, former, view, number } = this.untold;
     this.untold = null;
     const flags = survivors.map((survivor) => survivor.hasMissed);
     if (flags.includes(true) && flags.includes(false)) {
@@ -268,7 +268,9 @@ export class Collectives {
       return answer.reject(groupFailure('mismatch', `recover: ${text}; ${remedy}`));
     }
     const members = survivors.map((survivor) => survivor.id);
-    answer.resolve({ type: 'recovered', id, group: this.regroup(members, view, former) });
+    const group = this.regroup(members, view, former);
+    this.context.recoveries.complete(number, members);
+    answer.resolve({ type: 'recovered', id, group, recovery: number });
   }
 
   /** Throws if this member has given up in time. */
@@ -290,7 +292,8 @@ export class Collectives {
       this.hasMissed = outcome.kind !== 'recovery';
       if (this.hasMissed) continue;
       const size = rosters.at(outcome.view).ids.length;
-      return { ...((await this.readOutcome(outcome, size)) as Regrouping), view: outcome.view };
+      const { view, number } = outcome;
+      return { ...((await this.readOutcome(outcome, size)) as Regrouping), view, number };
     }
   }
 
@@ -347,6 +350,7 @@ export class Collectives {
     this.last = outcome;
     this.attempt = 0;
     if (outcome.kind !== 'recovery') return;
+    this.context.recoveries.noteOutcome(outcome.number);
     this.fault = null;
     this.isFaultKnown = false;
   }

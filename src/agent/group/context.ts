@@ -3,6 +3,7 @@ import type { CallContext, ReadingProcedure } from '../../calls/index.ts';
 import type { MemberLink } from '../../master/member-link.ts';
 import type { Clock } from '../../ports/clock.ts';
 import { groupFailure } from '../wait.ts';
+import type { Recoveries } from './recoveries.ts';
 import type { Rosters } from './rosters.ts';
 import type { ValueStore } from './value-store.ts';
 
@@ -10,6 +11,7 @@ export interface GroupContext {
   readonly link: MemberLink;
   readonly clock: Clock;
   readonly rosters: Rosters;
+  readonly recoveries: Recoveries;
   readonly store: ValueStore;
 }
 

@@ -13,6 +13,7 @@ import { Collectives } from './collectives.ts';
 import { procedureOf, type GroupContext } from './context.ts';
 import { FinishedMembers } from './finished-members.ts';
 import { Inbox } from './inbox.ts';
+import { Recoveries } from './recoveries.ts';
 import { Rosters } from './rosters.ts';
 import { GROUP, RoundKeeper } from './round-keeper.ts';
 import type { Served } from './served.ts';
@@ -34,6 +35,7 @@ export class Group implements GroupContext {
   readonly link: MemberLink;
   readonly clock: Clock;
   readonly rosters: Rosters;
+  readonly recoveries = new Recoveries();
   readonly store: ValueStore;
   readonly finished: FinishedMembers;
   /** What this agent serves to the others. */
@@ -78,7 +80,7 @@ export class Group implements GroupContext {
       case 'exchange':
         return this.collectives.exchange(request, wait);
       case 'recover':
-        return this.collectives.recover(id, wait);
+        return this.recoveries.during(this.collectives.recover(id, wait));
       case 'send':
         await this.inbox.send(request, wait);
         return { type: 'sent', id };

@@ -96,10 +96,10 @@ export class Rosters {
     const gone = known.ids.filter((id) => !this.has(id)).map((id) => nameIn(known, id));
     const { length } = this.current.ids;
     const names = `${gone.slice(0, 3).join(', ')}${gone.length > 3 ? ' and others' : ''}`;
+    const hasJoined = this.current.ids.some((id) => !known.ids.includes(id));
+    const unnamed = hasJoined ? 'a member has joined' : 'the members have changed';
     const change =
-      gone.length === 0
-        ? 'the members have changed'
-        : `${names} ${gone.length === 1 ? 'is' : 'are'} gone`;
+      gone.length === 0 ? unnamed : `${names} ${gone.length === 1 ? 'is' : 'are'} gone`;
     const now = `this member now has rank ${this.rank} of ${length}`;
     return groupFailure('view', `${what}: ${change}, and ${now}${remedy && `; ${remedy}`}`);
   }

@@ -16,13 +16,15 @@ import { nameIn, type Roster } from './rosters.ts';
 
 export const GROUP = 'flockstep.group';
 const RETRY_MS = 1_000;
+/** A recovery that is complete within this time needs no notices. */
+const NOTICE_MS = 200;
 
 export type Outcome = Extract<GroupReply, { state: 'done' }>['outcome'];
 export type Fault = Extract<GroupReply, { state: 'fault' }>['fault'];
 export type Known = Extract<GroupReply, { state: 'known' }>;
 type Give = Extract<GroupRequest, { type: 'give' }>;
 type Recover = Extract<GroupRequest, { type: 'recover' }>;
-type ToRoot = Exclude<GroupRequest, { type: 'ask' }>;
+type ToRoot = Exclude<GroupRequest, { type: 'ask' | 'recovering' }>;
 export type Part = Give['part'];
 
 interface Survivor {
@@ -95,6 +97,7 @@ export class RoundKeeper {
   private hasTakenOver: boolean;
   /** True while the takeover or an outcome is under way. Nothing else is decided meanwhile. */
   private isBusy = false;
+  private isNoticeDue = false;
 
   constructor(context: GroupContext, own: OwnSide) {
     this.context = context;
@@ -117,6 +120,10 @@ export class RoundKeeper {
   /** Holds the call until there is something to say. */
   async answer(request: GroupRequest, from: string, signal: AbortSignal): Promise<GroupReply> {
     const { rosters } = this.context;
+    if (request.type === 'recovering') {
+      this.context.recoveries.noteWaiting(request);
+      return { state: 'again' };
+    }
     if (request.type === 'ask') {
       // From that view on, this member takes no outcome from the former root.
       await rosters.reach(request.view, signal);
@@ -183,6 +190,7 @@ export class RoundKeeper {
       reason: 'broken',
       text: boundedText(`${nameIn(this.roster, from)} is recovering`),
     });
+    if (!this.recoveries.has(from)) void this.noticeSoon();
     this.recoveries.set(from, recover);
     if (this.recoveries.size === this.roster.ids.length) {
       const survivors = this.roster.ids.map((id): Survivor => ({
@@ -193,6 +201,20 @@ export class RoundKeeper {
       this.complete('recovery', { survivors, former: { ids, hosts } } satisfies Regrouping);
     }
     return null;
+  }
+
+  /** Tells the members that have not begun to recover who has, because they may wait for its messages. */
+  private async noticeSoon(): Promise<void> {
+    if (this.isNoticeDue) return;
+    this.isNoticeDue = true;
+    const { clock, link } = this.context;
+    await clock.sleep(NOTICE_MS);
+    this.isNoticeDue = false;
+    const members = [...this.recoveries.keys()];
+    if (members.length === 0) return;
+    const notice: GroupRequest = { type: 'recovering', after: this.last?.number ?? 0, members };
+    for (const id of this.roster.ids)
+      if (!this.recoveries.has(id)) void link.calls.call(id, GROUP, notice, { guarded: true });
   }
 
   private fail(fault: Fault): void {

@@ -50,12 +50,20 @@ class Walk {
   readonly marks: Mark[] = [];
   readonly arrays: Uint8Array[] = [];
   private readonly path: Path = [];
+  private readonly wrappers: number;
+
+  constructor(wrappers: number) {
+    this.wrappers = wrappers;
+  }
 
   /** Returns the value's JSON part. */
   visit(value: unknown): unknown {
     if (value === null || typeof value === 'string' || typeof value === 'boolean') return value;
     if (value === undefined) return this.mark({ type: 'undefined' }, undefined);
     if (Object.is(value, -0)) return this.mark({ type: 'negative-zero' }, 0);
+    // JSON has only the shortest digits of such a number, which Python would read as another integer.
+    if (Number.isInteger(value) && !Number.isSafeInteger(value))
+      return this.mark({ type: 'float' }, value);
     if (typeof value === 'number' && Number.isFinite(value)) return value;
     if (typeof value !== 'object') return this.refuse(value);
     if (this.path.length >= DEPTH_MAX)
@@ -108,7 +116,9 @@ class Walk {
   }
 
   private refuse(value: unknown): never {
-    const place = this.path.map((key) => (typeof key === 'number' ? `[${key}]` : `.${key}`));
+    const place = this.path
+      .slice(this.wrappers)
+      .map((key) => (typeof key === 'number' ? `[${key}]` : `.${key}`));
     throw new FlockstepError(
       'E_USAGE',
       `value${place.join('')} is ${nameOf(value)}, which would not arrive as it is: ${remedyFor(value)}`,
@@ -116,9 +126,12 @@ class Walk {
   }
 }
 
-/** Throws E_USAGE for a value that would change. */
-export const partsOf = (value: unknown): Parts => {
-  const walk = new Walk();
+/**
+ * Throws E_USAGE for a value that would change. Its message leaves out the outer `wrappers` levels, which
+ * are not the program's.
+ */
+export const partsOf = (value: unknown, wrappers = 0): Parts => {
+  const walk = new Walk(wrappers);
   const json = walk.visit(value) ?? null;
   return { json, marks: walk.marks, arrays: walk.arrays };
 };

@@ -46,8 +46,8 @@ export class Transfer {
   }
 
   /** Throws E_USAGE for a value that would change, and E_BUDGET for one that is too large. */
-  prepare(value: unknown, inlineBytesMax = INLINE_BYTES_MAX): Outgoing {
-    const parts = partsOf(value);
+  prepare(value: unknown, inlineBytesMax = INLINE_BYTES_MAX, wrappers = 0): Outgoing {
+    const parts = partsOf(value, wrappers);
     const chunks = packParts(parts);
     const isCopy = value instanceof Object && this.copies.delete(value);
     const isLarge = sizeOf(chunks) > inlineBytesMax;

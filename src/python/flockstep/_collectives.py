@@ -38,6 +38,8 @@ class Collectives:
         self._lines, self._transfer = lines, transfer
         # After an interrupt the agent may have counted a round whose result the program lacks.
         self._was_interrupted = False
+        # Identifies the last recovery.
+        self.recovery = 0
 
     def run(
         self, kind: str, view: int, root: int | None, deadline: float | None,
@@ -53,7 +55,8 @@ class Collectives:
             raise
 
     def recover(self, deadline: float | None) -> Group:
-        group = self._lines.ask(deadline, type="recover")["group"]
+        answer = self._lines.ask(deadline, type="recover")
+        group, self.recovery = answer["group"], answer["recovery"]
         self._was_interrupted = False
         gone = tuple(GoneMember(each["id"], each["rank"], each["host"]) for each in group["gone"])
         members, joined = tuple(group["members"]), tuple(group["joined"])

@@ -4,6 +4,7 @@ from __future__ import annotations
 import contextlib
 import itertools
 import json
+import operator
 import os
 import queue
 import subprocess
@@ -147,6 +148,8 @@ def _line_of(request: Json) -> bytes:
     nullable = ("payload", "data", "on", "name", "state")
     given = {key: value for key, value in request.items() if value is not None or key in nullable}
     try:
-        return json.dumps(given, allow_nan=False, ensure_ascii=False).encode() + b"\n"
-    except ValueError as error:
+        # A rank or a tag may be an integer of NumPy.
+        text = json.dumps(given, allow_nan=False, ensure_ascii=False, default=operator.index)
+        return text.encode() + b"\n"
+    except (TypeError, ValueError) as error:
         raise FlockstepError("E_USAGE", f"{request['type']}: {error}") from None

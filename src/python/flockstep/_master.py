@@ -65,7 +65,7 @@ class Master(Messages):
         self._held: dict[object, Item] = {}
         words = [*command, "agent", *_flags({"dir": dir, "output": output, **options})]
         self._lines = lines = Lines(words, self._take, self._announce)
-        Messages.__init__(self, Transfer(lines), None)
+        Messages.__init__(self, Transfer(lines), None, None)
         self._collectives = Collectives(lines, self._transfer)
         _watch_program()
         _open_masters.add(self)
@@ -153,6 +153,7 @@ class Master(Messages):
         return self._round(kind, self._place, None, deadline, payload)
 
     def barrier(self, deadline: float | None = None, kind: str = "barrier") -> list[Any]:
+        """Returns when all members have called it."""
         return self.exchange(None, deadline, kind)
 
     def broadcast(self, value: Any, root: int = 0, deadline: float | None = None) -> Any:
@@ -189,6 +190,7 @@ class Master(Messages):
     def allreduce(
         self, value: _T, reducer: Callable[[_T, _T], _T], deadline: float | None = None
     ) -> _T:
+        """Gives every member the values of all members, reduced in the order of their ranks."""
         values: list[_T] = self.exchange(value, deadline, "allreduce")
         return functools.reduce(reducer, values)
 
@@ -198,7 +200,7 @@ class Master(Messages):
 
     def communicator(self) -> Communicator:
         """Sends and receives with the current ranks, also after other members have left."""
-        return Communicator(self._transfer, self._place)
+        return Communicator(self._transfer, self._place, self._collectives.recovery)
 
     def _round(
         self, kind: str, place: Place, root: int | None, deadline: float | None, value: object

@@ -30,10 +30,13 @@ class Place(NamedTuple):
 
 
 class Messages:
-    """A member is given by its id, or by its rank in `view`. None is the current view."""
+    """A member is given by its id, or by its rank in `view`. None is the current view.
 
-    def __init__(self, transfer: Transfer, view: int | None) -> None:
-        self._transfer, self._view = transfer, view
+    Messages that were sent before `recovery` are left out. None is the last recovery.
+    """
+
+    def __init__(self, transfer: Transfer, view: int | None, recovery: int | None) -> None:
+        self._transfer, self._view, self._recovery = transfer, view, recovery
 
     def send(self, to: int | str, tag: int, data: Any, deadline: float | None = None) -> None:
         """Returns when the message is in the receiver's inbox."""
@@ -48,7 +51,7 @@ class Messages:
     ) -> Message:
         """Waits for the first message that fits. None fits every source, or every tag."""
         wanted = self._address("from", source, tag)
-        answer = self._transfer.ask(deadline, type="receive", **wanted)
+        answer = self._transfer.ask(deadline, type="receive", recovery=self._recovery, **wanted)
         wrapped = self._transfer.value(answer, "data")
         data = base64.b64decode(wrapped["base64"]) if "base64" in wrapped else wrapped.get("json")
         message = Message(answer["from"], answer["tag"], data)
@@ -58,7 +61,7 @@ class Messages:
     def probe(self, source: int | str | None = None, tag: int | None = None) -> Any:
         """A dict with `from`, `tag` and `bytes` of the first message that fits, or None."""
         wanted = self._address("from", source, tag)
-        return self._transfer.ask(None, type="probe", **wanted)["message"]
+        return self._transfer.ask(None, type="probe", recovery=self._recovery, **wanted)["message"]
 
     def _address(self, rank_field: str, peer: int | str | None, tag: int | None) -> Json:
         field = "member" if isinstance(peer, str) else rank_field
@@ -68,6 +71,6 @@ class Messages:
 class Communicator(Messages):
     """Sends and receives with the ranks of one moment, which stay when members leave or join."""
 
-    def __init__(self, transfer: Transfer, place: Place) -> None:
-        super().__init__(transfer, place.view)
+    def __init__(self, transfer: Transfer, place: Place, recovery: int) -> None:
+        super().__init__(transfer, place.view, recovery)
         self.rank, self.size, self.members = place.rank, place.size, place.members

@@ -88,7 +88,7 @@ class Parts:
 
     def _visit_float(self, value: float) -> float:
         if not math.isfinite(value):
-            self._refuse(float.__repr__(value), "put it into an array")
+            self._refuse(float.__repr__(value), "put it into a NumPy array or an array.array")
         if value.is_integer():
             self._is_rewritten = True
         return value
@@ -97,7 +97,7 @@ class Parts:
         """JavaScript must print the digits again, from the double that it has read."""
         size = abs(int(value))
         if size > 2**53 and (size >= 10**21 or decimal.Decimal(repr(float(size))) != size):
-            self._refuse("too large an integer", "put it into an array, or send it as a text")
+            self._refuse("too large an integer", "put it into a NumPy array, or send it as a text")
         return value
 
     def _visit_text(self, value: str) -> str:

@@ -82,6 +82,8 @@ def _restore(root: list[Any], mark: Json) -> None:
     holder, key = _place_of(root, mark)
     if mark["type"] == "negative-zero":
         holder[key] = -0.0
+    elif mark["type"] == "float":
+        holder[key] = float(holder[key])
     elif mark["type"] == "tuple":
         holder[key] = tuple(holder[key])
     elif mark["type"] == "keys":
