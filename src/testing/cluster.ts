@@ -97,10 +97,13 @@ const startInMemory = async (options: ClusterOptions): Promise<TestCluster> => {
           await running;
         },
       });
-      const deadlock = await Promise.race([finished.promise, allEnded(members), watch.found()]);
+      const endChannels = (why: string): void => channels.forEach((channel) => channel.end(why));
+      // The world ends before it has delivered the exit of the last agent.
+      const ended = allEnded(members).then(() => endChannels('all members have ended'));
+      const deadlock = await Promise.race([finished.promise, ended, watch.found()]);
       isOver = true;
       if (deadlock === undefined) return;
-      for (const channel of channels) channel.end(deadlock);
+      endChannels(deadlock);
       throw new FlockstepError('E_INVARIANT', deadlock);
     },
   );

@@ -76,3 +76,10 @@ test('the procedures of memberOf give calls their types', async () => {
   assert.ok(answer?.kind === 'replied' && answer.ok);
   assert.equal(answer.result + 1, 50);
 });
+
+test('an operation after the end of the last member fails', async () => {
+  const cluster = await startCluster({ masters: 1 });
+  await cluster.members[0]?.leave();
+  await assert.rejects(async () => cluster.members[0]?.barrier(), { code: 'E_CONTROL' });
+  await cluster.close();
+});
