@@ -94,6 +94,6 @@ export class Group implements GroupContext {
   }
 
   async close(): Promise<void> {
-    await Promise.all([this.callee.close(), this.inbox.discardAll()]);
+    await Promise.all([this.callee.close(), this.inbox.discardAll(), this.store.idle()]);
   }
 }

@@ -7,7 +7,7 @@
  */
 import type { Clock } from '../../ports/clock.ts';
 import type { SharedDirectory } from '../../ports/directory.ts';
-import { deferred, type Deferred } from '../../ports/queues.ts';
+import { deferred, SerialQueue, type Deferred } from '../../ports/queues.ts';
 import { withRetry } from '../../ports/retry-policy.ts';
 import { contentDigest } from '../../records/content.ts';
 import { FlockstepError, isFlockstepError, refuseUsage } from '../../records/errors.ts';
@@ -41,6 +41,7 @@ export class ValueStore {
   private readonly id: string;
   private readonly readsPacked: boolean;
   private readonly receipts = new Map<number, Deferred<boolean>>();
+  private readonly releases = new SerialQueue();
   private lastNumber = 0;
 
   constructor(parts: {
@@ -127,26 +128,40 @@ export class ValueStore {
         void this.release(this.fileOf(packed));
   }
 
-  /**
-   * Ends one reader's use of a value. Each of several readers leaves an empty file beside it, and the
-   * one that finds them all removes everything.
-   */
-  async release(value: Carried, readers = 1): Promise<void> {
-    if (!('file' in value)) return;
-    const { directory } = this;
-    try {
-      let markers: string[] = [];
-      if (readers > 1) {
-        const marker = pathOf(`${value.file}.${this.id}`);
-        await directory.createOnce(marker, Buffer.of(), { durable: false, alone: true });
-        const names = directory.listFresh(layout.payloads) ?? [];
-        markers = names.filter((name) => name.startsWith(`${value.file}.`));
-        if (markers.length < readers) return;
+  /** Ends one reader's use of a value. The last of its readers removes the file. */
+  release(value: Carried, readers = 1): Promise<void> {
+    if (!('file' in value)) return Promise.resolve();
+    const { file } = value;
+    const count = readers > 1 ? readers : 0;
+    const markers = Array.from({ length: count }, (_, index) => `${file}.${index + 1}`);
+    return this.releases.run(async () => {
+      try {
+        if (count > 0 && (await this.addMarker(file)) < count) return;
+        await Promise.all([file, ...markers].map((name) => this.directory.remove(pathOf(name))));
+      } catch (error) {
+        // A file that stays is harmless, and `gc` removes it.
+        if (!isFlockstepError(error)) throw error;
       }
-      await Promise.all([value.file, ...markers].map((name) => directory.remove(pathOf(name))));
-    } catch (error) {
-      // A file that stays is harmless, and `gc` removes it.
-      if (!isFlockstepError(error)) throw error;
+    }, file);
+  }
+
+  /** Resolves when no release is under way. */
+  idle(): Promise<void> {
+    return this.releases.idle();
+  }
+
+  /**
+   * Takes the next free number beside a file, and returns it. Only the server can count the readers: in
+   * a listing, each of the last two may miss the other.
+   */
+  private async addMarker(file: string): Promise<number> {
+    const { directory, id } = this;
+    for (let number = 1; ; number += 1) {
+      const names = directory.listFresh(layout.payloads) ?? [];
+      number = Math.max(number, 1 + names.filter((name) => name.startsWith(`${file}.`)).length);
+      const marker = pathOf(`${file}.${number}`);
+      const { outcome } = await directory.createOnce(marker, Buffer.from(id), { durable: false });
+      if (outcome === 'created') return number;
     }
   }
 
