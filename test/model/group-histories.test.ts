@@ -1,0 +1,45 @@
+/**
+ * Random programs of collectives, messages and calls, among members that die, stall, join and leave.
+ * groups/scenario.ts draws them, groups/run.ts runs them in the simulation, and groups/checker.ts judges
+ * what they have seen.
+ */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { amount } from '../support/long.ts';
+import { casesOf, describeHistory } from './groups/cases.ts';
+import { check } from './groups/checker.ts';
+import { runScenario } from './groups/run.ts';
+import { drawScenario } from './groups/scenario.ts';
+
+const SHORT_SEEDS = 50;
+const SEEDS = amount('FLOCKSTEP_SEEDS', SHORT_SEEDS, 1_000);
+const FIRST_SEED = amount('FLOCKSTEP_FIRST_SEED', 1, 1);
+const LAST_SEED = FIRST_SEED + SEEDS - 1;
+
+const counts: Record<string, number> = {};
+
+for (let seed = FIRST_SEED; seed <= LAST_SEED; seed += 1) {
+  const scenario = drawScenario(seed);
+  test(`seed ${seed}: a group of the style ${scenario.style} keeps the four rules`, async () => {
+    const history = await runScenario(scenario);
+    const violations = check(history);
+    if (violations.length > 0) assert.fail(describeHistory(history, violations));
+    for (const [name, count] of Object.entries(casesOf(scenario, history)))
+      counts[name] = (counts[name] ?? 0) + count;
+  });
+}
+
+if (SEEDS >= SHORT_SEEDS)
+  test('the seeds have reached every case', (context) => {
+    context.diagnostic(JSON.stringify(counts));
+    assert.notDeepEqual(counts, {});
+    assert.deepEqual(
+      Object.keys(counts).filter((name) => counts[name] === 0),
+      [],
+    );
+  });
+
+test('one seed is one run', async () => {
+  const scenario = drawScenario(FIRST_SEED);
+  assert.deepEqual(await runScenario(scenario), await runScenario(scenario));
+});

@@ -1,0 +1,157 @@
+/** Rule 3: the messages and calls between two healthy members do not depend on a third. */
+import { isDeepStrictEqual } from 'node:util';
+import { endOf, hasReturned, type Facts } from './facts.ts';
+import type { Call, Receive, Send, Tagged } from './history.ts';
+
+interface Message {
+  readonly from: number;
+  readonly tag: number;
+  readonly data: Tagged;
+}
+
+export interface Answer {
+  readonly kind: 'replied' | 'refused' | 'unknown';
+  readonly ok?: boolean;
+  readonly status?: string;
+  readonly text?: string;
+  readonly result?: { readonly value: Tagged; readonly ticket?: number };
+}
+
+/** How long a receive may outlast the moment at which its member has seen the sender go. */
+const NOTICE_MS = 1_000;
+
+const messageOf = (receive: Receive): Message | undefined => receive.result as Message | undefined;
+
+const isFor = ({ member, from, tag, ranks }: Receive, send: Send): boolean =>
+  send.to === member &&
+  (tag ?? send.tag) === send.tag &&
+  (from === null ? ranks.includes(send.member) : from === send.member);
+
+const checkSend = (facts: Facts, send: Send): void => {
+  const { failure, ended, to, isUnfit } = send;
+  if (failure !== undefined) {
+    const isGone = failure.reason === 'view' && ended?.members.includes(to) === false;
+    const isRefused = failure.reason === 'E_USAGE' && isUnfit;
+    facts.demand(isGone || isRefused || facts.isExcused(send), send, 'has failed without a cause');
+  }
+  const receives = facts.all('receive').filter((each) => messageOf(each)?.data.op === send.id);
+  facts.demand(receives.length <= 1, send, 'was received twice');
+  const { incidents, damaged } = facts.history;
+  const at = (kind: string): number | undefined =>
+    incidents.find((each) => each.member === to && each.kind === kind)?.at;
+  const hasAsked = endOf(send) < (at('draining') ?? 0) && facts.isHealthy(to, at('drained'));
+  if (hasReturned(send) && hasAsked && !damaged.includes(send.id))
+    facts.demand(receives.length === 1, send, 'has resolved, but was never received');
+};
+
+const checkArrival = (facts: Facts, receive: Receive, waiting: readonly Send[]): void => {
+  const { from, tag, data } = messageOf(receive) as Message;
+  const send = facts.history.operations[data.op];
+  if (send?.type !== 'send') return facts.demand(false, receive, 'has got what nobody has sent');
+  const rank = receive.ranks.indexOf(send.member);
+  const isRight =
+    isFor({ ...receive, ranks: [send.member] }, send) &&
+    tag === send.tag &&
+    (rank < 0 ? receive.ranks[from] === undefined : from === rank);
+  facts.demand(isRight, receive, `has got message ${send.id}, as from ${from} with tag ${tag}`);
+  facts.demand(isDeepStrictEqual(data, send.value), receive, 'has got a changed value');
+  const overtaken = waiting.find((each) => each.member === send.member && each.id < send.id);
+  facts.demand(overtaken === undefined, receive, `has got ${send.id} before ${overtaken?.id}`);
+};
+
+/** A member's receives follow one another. */
+const checkReceive = (facts: Facts, receive: Receive): void => {
+  const { member, from, ranks, failure, began, ended } = receive;
+  const { damaged, views, incidents } = facts.history;
+  if (ended === undefined) return;
+  const taken = facts
+    .all('receive', member)
+    .filter(({ id }) => id < receive.id)
+    .map((each) => messageOf(each)?.data.op);
+  const sends = facts.all('send').filter((send) => isFor(receive, send));
+  const waiting = sends.filter(
+    (send) => hasReturned(send) && !taken.includes(send.id) && !damaged.includes(send.id),
+  );
+  if (failure === undefined) return checkArrival(facts, receive, waiting);
+  if (failure.reason === 'E_RECORD') {
+    const isDamaged = damaged.some((id) => facts.history.operations[id]?.type === 'send');
+    return facts.demand(isDamaged, receive, 'has lost a value');
+  }
+  const hasChanged =
+    from === null ? !isDeepStrictEqual(ranks, ended.members) : !ended.members.includes(from);
+  const isExplained = (failure.reason === 'view' && hasChanged) || facts.isExcused(receive);
+  facts.demand(isExplained, receive, 'has failed without a cause');
+  // A signal may have aborted before the receive began.
+  if (failure.reason === 'view' || failure.reason === 'deadline') {
+    const missed = waiting.find((send) => endOf(send) < began.at);
+    facts.demand(missed === undefined, receive, `has not got message ${missed?.id}`);
+  }
+  if (
+    from === null ||
+    incidents.some(
+      (each) => each.member === member && each.at < ended.at && each.kind !== 'draining',
+    )
+  )
+    return;
+  const loss = views.find(
+    (view) => view.member === member && view.at > began.at && !view.members.includes(from),
+  );
+  facts.demand(ended.ms < (loss?.ms ?? Infinity) + NOTICE_MS, receive, 'has outlasted its sender');
+};
+
+/** A rank is refused only until a refusal has told the caller of the last loss. */
+const mayRankHaveShifted = (facts: Facts, call: Call): boolean => {
+  const telling = facts
+    .all('call', call.member)
+    .filter((each) => each.isByRank && (each.result as Answer | undefined)?.status === 'VIEW')
+    .findLast((each) => endOf(each) < call.began.at);
+  return call.isByRank && facts.hasSeenLoss(call.member, telling?.ended?.at ?? 0, endOf(call));
+};
+
+const checkCall = (facts: Facts, call: Call): void => {
+  const { id, member, to, value, failure, isUnfit, isLimited } = call;
+  const runs = facts.history.runs.filter((run) => run.value.op === id);
+  facts.demand(runs.length <= 1, call, 'has run twice');
+  for (const run of runs) {
+    facts.demand(run.member === to, call, `was meant for ${to}, and has run on ${run.member}`);
+    const isAsSent = run.caller === member && isDeepStrictEqual(run.value, value);
+    facts.demand(isAsSent, call, 'has run with a changed caller or value');
+  }
+  if (failure !== undefined) {
+    const isRefused = failure.reason === 'E_USAGE' && isUnfit && runs.length === 0;
+    return facts.demand(isRefused || facts.isExcused(call), call, 'has failed without a cause');
+  }
+  const answer = call.result as Answer | undefined;
+  if (answer === undefined) return;
+  if (answer.ok === true) {
+    const isRight = runs.length === 1 && isDeepStrictEqual(answer.result?.value, value);
+    return facts.demand(isRight, call, 'has a reply that no run has given');
+  }
+  if (answer.kind === 'refused') facts.demand(runs.length === 0, call, 'has run, but was refused');
+  const isExplained =
+    (isLimited && answer.kind !== 'replied') ||
+    (answer.status === 'VIEW' && mayRankHaveShifted(facts, call)) ||
+    facts.history.damaged.includes(id) ||
+    ![member, to].every((each) => facts.isHealthy(each, endOf(call)));
+  const outcome = `${answer.kind} ${answer.status ?? ''} (${answer.text})`;
+  facts.demand(isExplained, call, `between healthy members has ended as ${outcome}`);
+};
+
+/** The state of a `journal` procedure belongs to a rank, so this asks only members that have kept theirs. */
+const checkTickets = (facts: Facts): void => {
+  const given = new Set<string>();
+  for (const call of facts.all('call')) {
+    const ticket = (call.result as Answer | undefined)?.result?.ticket;
+    const ranks = new Set(facts.seen(call.to).map((members) => members.indexOf(call.to)));
+    if (ticket === undefined || ranks.size > 1) continue;
+    facts.demand(!given.has(`${call.to} ${ticket}`), call, `has got ticket ${ticket} again`);
+    given.add(`${call.to} ${ticket}`);
+  }
+};
+
+export const checkPairs = (facts: Facts): void => {
+  for (const send of facts.all('send')) checkSend(facts, send);
+  for (const receive of facts.all('receive')) checkReceive(facts, receive);
+  for (const call of facts.all('call')) checkCall(facts, call);
+  checkTickets(facts);
+};

@@ -1,0 +1,65 @@
+/** Questions about a history that several rules of the checker ask. */
+import type { History, Incident, Operation } from './history.ts';
+
+export type OperationOf<Type> = Extract<Operation, { type: Type }>;
+
+/** The reasons with which a member's own end fails its operations. */
+const OWN_END = ['E_INTERRUPTED', 'E_CONTROL'];
+const DOOMS: readonly Incident['kind'][] = ['killed', 'stalled-beyond-ttl', 'leaving'];
+
+export const endOf = ({ ended }: Operation): number => ended?.at ?? Infinity;
+
+export const hasReturned = ({ ended, failure }: Operation): boolean =>
+  ended !== undefined && failure === undefined;
+
+export const isGivenUp = ({ isLimited, failure }: Operation): boolean =>
+  isLimited && (failure?.reason === 'deadline' || failure?.reason === 'cancelled');
+
+export class Facts {
+  readonly history: History;
+  readonly violations: string[] = [];
+
+  constructor(history: History) {
+    this.history = history;
+  }
+
+  all<Type extends Operation['type']>(type: Type, member?: string): OperationOf<Type>[] {
+    return this.history.operations.filter(
+      (each): each is OperationOf<Type> =>
+        each.type === type && (member ?? each.member) === each.member,
+    );
+  }
+
+  demand(holds: boolean, { id, type, member, failure }: Operation, what: string): void {
+    const failed = failure === undefined ? '' : ` (${failure.reason}: ${failure.text})`;
+    if (!holds) this.violations.push(`operation ${id}, a ${type} of ${member}, ${what}${failed}`);
+  }
+
+  /** Whether nothing that may end the member has happened to it before `at`. */
+  isHealthy(member: string, at = Infinity): boolean {
+    return !this.history.incidents.some(
+      (each) => each.member === member && each.at < at && DOOMS.includes(each.kind),
+    );
+  }
+
+  /** Whether the operation has failed for a reason that every kind of operation has. */
+  isExcused(operation: Operation): boolean {
+    const { member, failure } = operation;
+    const hasEnded = OWN_END.includes(failure?.reason ?? '');
+    return isGivenUp(operation) || (hasEnded && !this.isHealthy(member, endOf(operation)));
+  }
+
+  /** The lists of members that this member has seen before `at`. */
+  seen(member: string, at = Infinity): (readonly string[])[] {
+    return this.history.views
+      .filter((view) => view.member === member && view.at < at)
+      .map(({ members }) => members);
+  }
+
+  /** Whether this member has seen another one go between these moments. */
+  hasSeenLoss(member: string, fromAt: number, untilAt: number): boolean {
+    const before = this.seen(member, fromAt).length;
+    const lists = this.seen(member, untilAt).slice(Math.max(0, before - 1));
+    return lists.flat().some((id) => lists.at(-1)?.includes(id) === false);
+  }
+}

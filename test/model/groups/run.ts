@@ -1,0 +1,200 @@
+/** Runs a scenario in the simulation, and returns its history. */
+import type { ClusterEvent, MemberOptions } from '../../../src/index.ts';
+import {
+  SeededRandom,
+  startCluster,
+  type TestCluster,
+  type TestMember,
+} from '../../../src/testing/index.ts';
+import { Errands, proceduresOf } from './errands.ts';
+import type { History } from './history.ts';
+import { Recorder } from './recorder.ts';
+import { Rounds, type ProgramContext } from './rounds.ts';
+import { drawMs, TTL_MS, type Blow, type Scenario } from './scenario.ts';
+
+const PAYLOADS = 'shared/payloads';
+const MEMBERS_MAX = 5;
+/** What has not ended by then waits for ever. Runs take a tenth of it. */
+const RUN_MS_MAX = 200_000;
+
+const memberOptions = (recorder: Recorder): MemberOptions => {
+  let member = '';
+  const onEvent = (event: ClusterEvent): void => {
+    if (event.type !== 'joined' && event.type !== 'view') return;
+    member = event.members[event.rank] ?? '';
+    recorder.history.views.push({ ...recorder.now(), member, members: event.members });
+  };
+  return { onEvent, procedures: proceduresOf(recorder, () => member) };
+};
+
+class Run {
+  private readonly scenario: Scenario;
+  private readonly cluster: TestCluster;
+  private readonly recorder: Recorder;
+  private readonly random: SeededRandom;
+  private readonly contexts: ProgramContext[] = [];
+  private readonly tasks: Promise<unknown>[] = [];
+  private readonly struck = new Set<Blow>();
+  private starting = 0;
+
+  constructor(scenario: Scenario, cluster: TestCluster, recorder: Recorder) {
+    this.scenario = scenario;
+    this.cluster = cluster;
+    this.recorder = recorder;
+    this.random = new SeededRandom(`run ${scenario.seed}`);
+  }
+
+  async all(): Promise<void> {
+    const { cluster, scenario, random } = this;
+    const { size, style } = scenario;
+    // Members that may join do so one by one, even if they start together.
+    while (style !== 'wait' && cluster.members.some((member) => member.size < size))
+      await cluster.sleep(20);
+    for (const member of cluster.members) this.tasks.push(this.program(member, false));
+    while (cluster.members.length < size) {
+      await cluster.sleep(drawMs(random, 1_000));
+      this.tasks.push(this.program(await cluster.add(), false));
+    }
+    for (const task of this.tasks) await task;
+  }
+
+  private get living(): ProgramContext[] {
+    return this.contexts.filter(({ isOver }) => !isOver);
+  }
+
+  private async program(member: TestMember, isNewcomer: boolean): Promise<void> {
+    const { scenario, recorder } = this;
+    const random = this.random.fork(`member ${this.contexts.length}`);
+    const context = { scenario, recorder, random, member, ranks: member.members, isOver: false };
+    this.contexts.push(context);
+    const ended = member.ended
+      .catch(() => undefined)
+      .then(() => {
+        context.isOver = true;
+        recorder.note(member.id, 'ended');
+      });
+    const hasMetAll = (): boolean =>
+      recorder.history.views.some(
+        (view) => view.member === member.id && view.members.length >= scenario.size,
+      );
+    const waitsUntilMs = this.cluster.now + 5 * TTL_MS;
+    while (!isNewcomer && !context.isOver && !hasMetAll() && this.cluster.now < waitsUntilMs)
+      await recorder.sleep(20);
+    const errands = new Errands(context);
+    const hasFinished = await new Rounds(context, (round) => this.arrive(round)).run({
+      isNewcomer,
+    });
+    await errands.finish();
+    await this.leave(context, hasFinished);
+    await ended;
+  }
+
+  private async leave(context: ProgramContext, hasFinished: boolean): Promise<void> {
+    const { member, isOver } = context;
+    if (isOver) return;
+    context.isOver = true;
+    this.recorder.note(member.id, 'leaving');
+    await (hasFinished ? member.leave().catch(() => undefined) : member[Symbol.asyncDispose]());
+  }
+
+  private arrive(round: number): void {
+    for (const blow of this.scenario.blows) {
+      if (blow.round !== round || this.struck.has(blow)) continue;
+      this.struck.add(blow);
+      this.tasks.push(this.strike(blow));
+    }
+  }
+
+  private async strike({ kind, afterMs, victim }: Blow): Promise<void> {
+    const { recorder, random } = this;
+    await recorder.sleep(afterMs);
+    if (kind === 'join') return this.join();
+    if (kind === 'damage' || kind === 'remove') return this.damage(kind);
+    const oldest = this.living[0]?.member.members ?? [];
+    const ranked = oldest.flatMap((id) => this.living.filter(({ member }) => member.id === id));
+    const context = ranked[Math.floor(victim * ranked.length)];
+    if (context === undefined || ranked.length === 1) return;
+    const { member } = context;
+    if (kind === 'leave') return this.leave(context, random.chance(0.5));
+    if (kind === 'kill') {
+      recorder.note(member.id, 'killed');
+      context.isOver = true;
+      return member.kill();
+    }
+    recorder.note(member.id, kind === 'stall' ? 'stalled' : 'stalled-beyond-ttl');
+    member.pause(TTL_MS * (kind === 'stall' ? 0.3 * random.unit() : 0.9 + random.unit()));
+  }
+
+  /** A member that has not begun would take the newcomer for one of those that it has waited for. */
+  private async join(): Promise<void> {
+    const { operations } = this.recorder.history;
+    const hasBegun = ({ member }: ProgramContext): boolean =>
+      operations.some((each) => each.member === member.id && each.type === 'collective');
+    const founders = (): ProgramContext[] => this.contexts.slice(0, this.scenario.size);
+    while (
+      founders().length < this.scenario.size ||
+      founders().some((context) => !context.isOver && !hasBegun(context))
+    )
+      await this.recorder.sleep(20);
+    if (this.living.length === 0 || this.living.length + this.starting >= MEMBERS_MAX) return;
+    this.starting += 1;
+    // The simulation ends with its last member, even if another one is starting.
+    const othersEnded = Promise.allSettled(this.cluster.members.map(({ ended }) => ended));
+    const member = await Promise.race([this.cluster.add(), othersEnded]);
+    this.starting -= 1;
+    if (!Array.isArray(member)) await this.program(member, true);
+  }
+
+  private async damage(kind: 'damage' | 'remove'): Promise<void> {
+    const files = this.cluster.world?.files;
+    for (let looks = 0; files !== undefined && looks < 2_000; looks += 1) {
+      const names = files.pristineNames(PAYLOADS)?.filter((name) => name.endsWith('.value')) ?? [];
+      if (names.length === 0) {
+        await this.recorder.sleep(1);
+        continue;
+      }
+      const path = `${PAYLOADS}/${this.random.pick(names)}`;
+      const bytes = Buffer.from(files.pristine(path) ?? []);
+      // A file of a whole round has the values as texts within JSON, or as base64.
+      const text = bytes.toString('latin1');
+      for (const [, op] of text.matchAll(/"op\\*":(\d+)/g))
+        this.recorder.history.damaged.push(Number(op));
+      files.removeNow(path);
+      const at = this.random.below(bytes.length);
+      if (kind === 'damage') files.put(path, bytes.fill(bytes.readUInt8(at) ^ 1, at, at + 1));
+      return;
+    }
+  }
+}
+
+export const runScenario = async (scenario: Scenario): Promise<History> => {
+  const { seed, size, clients, mayJoin, style, hasFileFaults } = scenario;
+  const recorder = new Recorder();
+  const cluster = await startCluster({
+    masters: style === 'wait' ? 1 : size,
+    clients,
+    seed,
+    join: mayJoin,
+    options: { memberTtlMs: TTL_MS },
+    faults: hasFileFaults ? { drawn: { visibilityMsMax: 150, budget: 20 } } : {},
+    memberOf: () => memberOptions(recorder),
+  });
+  recorder.cluster = cluster;
+  const { history } = recorder;
+  try {
+    await Promise.race([
+      new Run(scenario, cluster, recorder).all(),
+      cluster.sleep(RUN_MS_MAX),
+      // Sleeps that are pending when the simulation ends with its last member never resolve.
+      allEnded(cluster),
+    ]);
+    history.leftFiles.push(...(cluster.world?.files.pristineNames(PAYLOADS) ?? []));
+  } finally {
+    await cluster.close();
+  }
+  return history;
+};
+
+const allEnded = async ({ members }: TestCluster): Promise<void> => {
+  for (const member of members) await member.ended.catch(() => undefined);
+};

@@ -1,0 +1,161 @@
+/** Draws the programs of a group, and what happens to it, from a seed. */
+import { SeededRandom } from '../../../src/testing/index.ts';
+import { KINDS, type Kind } from './history.ts';
+
+export const TTL_MS = 2_000;
+
+/**
+ * What a program does after a failed collective. `recover` calls recover(). `repeat` repeats it after
+ * `view`, and otherwise ends. `wait` does so too, and first waits for members that start one by one.
+ * `skip` goes on with the next collective, and `retry` tries it again whatever the reason.
+ */
+const STYLES = ['recover', 'recover', 'recover', 'repeat', 'wait', 'skip', 'retry'] as const;
+
+/** Three `medium` values together need a file, and a `large` one does by itself. */
+const SHAPES = ['small', 'small', 'small', 'arrays', 'medium', 'large'] as const;
+export type Shape = (typeof SHAPES)[number];
+
+/** Ends an operation after `ms`. With 0, its signal has aborted before it begins. */
+export interface Limit {
+  readonly by: 'deadline' | 'signal';
+  readonly ms: number;
+}
+
+/** Fractions, here and below, choose among the members that there are at the time. */
+export interface Round {
+  readonly kind: Kind;
+  readonly root: number;
+  readonly shape: Shape;
+  /** Whether it begins together with the round before it. */
+  readonly isConcurrent: boolean;
+  readonly isUnfitForAll: boolean;
+  /** How long all members compute before it. */
+  readonly computeMs: number;
+  /** What goes wrong in one member's first attempt. */
+  readonly trouble: { readonly member: number; readonly what: Trouble } | null;
+}
+
+/** `last-moment` cancels the collective just after the last member has begun it. */
+type Trouble = Limit | 'last-moment' | 'unfit' | 'odd';
+
+/** A step of the messages and calls that a member makes beside its collectives. */
+export interface Errand {
+  readonly type: 'send' | 'echo' | 'ticket';
+  readonly afterMs: number;
+  readonly peer: number;
+  /** `told-rank` is a rank as the program was last told, which may have shifted since. */
+  readonly by: 'id' | 'rank' | 'told-rank';
+  readonly tag: number;
+  readonly shape: Shape;
+  readonly isUnfit: boolean;
+  /** How long the procedure takes. */
+  readonly runMs: number;
+  readonly limit: Limit | null;
+}
+
+/** It strikes `afterMs` after the first member has arrived at its round. */
+export interface Blow {
+  readonly kind: 'kill' | 'stall' | 'long-stall' | 'join' | 'leave' | 'damage' | 'remove';
+  readonly round: number;
+  readonly afterMs: number;
+  /** 0 is root. */
+  readonly victim: number;
+}
+
+export interface Scenario {
+  readonly seed: number;
+  readonly style: (typeof STYLES)[number];
+  readonly size: number;
+  readonly clients: number;
+  readonly mayJoin: boolean;
+  readonly hasFileFaults: boolean;
+  readonly rounds: readonly Round[];
+  readonly blows: readonly Blow[];
+}
+
+/** Spreads evenly over the orders of magnitude. */
+export const drawMs = (random: SeededRandom, mostMs: number): number =>
+  Math.floor((mostMs + 1) ** random.unit());
+
+export const drawLimit = (random: SeededRandom): Limit =>
+  random.chance(0.1)
+    ? { by: 'signal', ms: 0 }
+    : { by: random.pick(['deadline', 'signal']), ms: drawMs(random, 400) };
+
+const drawRounds = (random: SeededRandom, troubleChance: number): Round[] => {
+  const rounds: Round[] = [];
+  const count = 3 + random.below(5);
+  while (rounds.length < count) {
+    const isUnfitForAll = random.chance(0.04);
+    const mayOverlap = !isUnfitForAll && rounds.at(-1)?.isUnfitForAll === false;
+    const what = random.pick([
+      drawLimit(random),
+      drawLimit(random),
+      'last-moment',
+      'unfit',
+      'odd',
+    ] as const);
+    rounds.push({
+      kind: isUnfitForAll ? 'allreduce' : random.pick(KINDS),
+      root: random.unit(),
+      shape: random.pick(SHAPES),
+      isConcurrent: mayOverlap && random.chance(0.25),
+      isUnfitForAll,
+      computeMs: random.chance(0.5) ? 0 : drawMs(random, 300),
+      trouble:
+        !isUnfitForAll && random.chance(troubleChance) ? { member: random.unit(), what } : null,
+    });
+  }
+  return rounds;
+};
+
+const drawBlows = (random: SeededRandom, roundCount: number): Blow[] => {
+  const kind = random.pick([
+    ...(['kill', 'kill', 'kill', 'join', 'join', 'leave', 'stall', 'long-stall'] as const),
+    random.pick(['damage', 'remove'] as const),
+  ]);
+  const afterMs = random.chance(0.3) ? 0 : drawMs(random, 300);
+  const victim = random.chance(0.4) ? 0 : random.unit();
+  const blow = { kind, round: random.below(roundCount), afterMs, victim };
+  if (kind !== 'kill' || random.chance(0.7)) return [blow];
+  // The second death comes at once, or while the others are dropping the first.
+  const gapMs = random.pick([0, TTL_MS]) + drawMs(random, 700);
+  return [blow, { ...blow, afterMs: afterMs + gapMs, victim: random.pick([0, random.unit()]) }];
+};
+
+export const drawErrand = (random: SeededRandom, mayGiveUp: boolean): Errand => ({
+  type: random.pick(['send', 'send', 'send', 'echo', 'echo', 'ticket']),
+  afterMs: random.chance(0.4) ? 0 : drawMs(random, 1_500),
+  peer: random.unit(),
+  by: random.pick(['id', 'rank', 'told-rank']),
+  tag: random.below(2),
+  shape: random.pick(SHAPES),
+  isUnfit: random.chance(0.04),
+  runMs: random.chance(0.25) ? TTL_MS * random.unit() : 0,
+  limit: mayGiveUp && random.chance(0.1) ? drawLimit(random) : null,
+});
+
+export const drawScenario = (seed: number): Scenario => {
+  const random = new SeededRandom(`scenario ${seed}`);
+  const style = random.pick(STYLES);
+  const size = random.pick([2, 2, 3, 3, 3, 3, 4, 5]);
+  const endsAtTrouble = style === 'repeat' || style === 'wait';
+  const rounds = drawRounds(random, random.pick(endsAtTrouble ? [0, 0, 0.1] : [0, 0.15, 0.4]));
+  const blows = Array.from({ length: random.pick([0, 1, 1, 2, 3]) }, () =>
+    drawBlows(random, rounds.length),
+  ).flat();
+  // With a long computation, the members change between two operations.
+  for (const { kind, round } of blows)
+    if (random.chance(kind === 'join' ? 0.7 : 0.3))
+      Object.assign(rounds[round] ?? {}, { computeMs: (kind === 'join' ? 0.7 : 1.4) * TTL_MS });
+  return {
+    seed,
+    style,
+    size,
+    clients: 1 + random.below(size),
+    mayJoin: style === 'wait' || blows.some(({ kind }) => kind === 'join') || random.chance(0.1),
+    hasFileFaults: random.chance(0.7),
+    rounds,
+    blows,
+  };
+};
