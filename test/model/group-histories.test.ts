@@ -11,7 +11,7 @@ import { check } from './groups/checker.ts';
 import { runScenario } from './groups/run.ts';
 import { drawScenario } from './groups/scenario.ts';
 
-const SHORT_SEEDS = 50;
+const SHORT_SEEDS = 60;
 const SEEDS = amount('FLOCKSTEP_SEEDS', SHORT_SEEDS, 1_000);
 const FIRST_SEED = amount('FLOCKSTEP_FIRST_SEED', 1, 1);
 const LAST_SEED = FIRST_SEED + SEEDS - 1;

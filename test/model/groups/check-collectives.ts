@@ -52,8 +52,12 @@ const checkResult = (facts: Facts, operation: Collective, used: Set<string>): vo
     other.kind === kind &&
     other.root === root &&
     (other.round === round || other.round === null || round === null) &&
-    // A round that has failed with these reasons has failed for all.
-    !['view', 'broken', 'mismatch', 'E_USAGE'].includes(other.failure?.reason ?? '') &&
+    other.failure?.reason !== 'E_USAGE' &&
+    // A round that one survivor has completed fails for no other with these reasons.
+    !(
+      ['view', 'broken', 'mismatch'].includes(other.failure?.reason ?? '') &&
+      other.ended?.members.includes(member) === true
+    ) &&
     isDeepStrictEqual(toldBefore(facts, other), told);
   for (const id of told)
     facts.demand(

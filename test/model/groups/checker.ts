@@ -33,8 +33,7 @@ export const check = (history: History): string[] => {
     const end = incidents.find((each) => each.member === member && each.kind === 'ended');
     if (end !== undefined && facts.isHealthy(member, end.at))
       facts.violations.push(`${member} has ended without a cause`);
-    if (end === undefined && !facts.isHealthy(member))
-      facts.violations.push(`${member} never ends`);
+    if (end === undefined && facts.isDoomed(member)) facts.violations.push(`${member} never ends`);
   }
   checkCollectives(facts);
   checkPairs(facts);

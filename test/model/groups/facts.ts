@@ -37,9 +37,21 @@ export class Facts {
 
   /** Whether nothing that may end the member has happened to it before `at`. */
   isHealthy(member: string, at = Infinity): boolean {
-    return !this.history.incidents.some(
+    return !this.isDoomed(member, at) && !this.hasJoinedTooLate(member);
+  }
+
+  isDoomed(member: string, at = Infinity): boolean {
+    return this.history.incidents.some(
       (each) => each.member === member && each.at < at && DOOMS.includes(each.kind),
     );
+  }
+
+  /** The job stops when all its members leave, also for one that is joining at that moment. */
+  private hasJoinedTooLate(member: string): boolean {
+    const others = this.seen(member)[0]?.filter((id) => id !== member) ?? [];
+    const metAt = (id: string): number | undefined =>
+      this.history.views.find((view) => view.member === id && view.members.includes(member))?.at;
+    return others.length > 0 && others.every((id) => this.isDoomed(id, metAt(id)));
   }
 
   /** Whether the operation has failed for a reason that every kind of operation has. */

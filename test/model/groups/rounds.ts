@@ -75,19 +75,26 @@ export class Rounds {
     const rounds = scenario.rounds.slice(first, end < 0 ? undefined : end);
     for (const offset of rounds.keys()) this.onArrival(first + offset);
     const computeMs = this.tried.has(first) ? 0 : (rounds[0]?.computeMs ?? 0);
-    // A deadline strikes only if somebody is late.
+    // A deadline strikes only if the others are late.
     const limit = rounds[0]?.trouble?.what;
-    const lateMs = typeof limit === 'object' ? 2 * limit.ms : drawMs(random, 300);
-    await recorder.sleep(computeMs + (random.chance(0.4) ? lateMs : 0));
+    const isLate = typeof limit === 'object' && !this.isStruck(rounds[0]) && random.chance(0.7);
+    await recorder.sleep(
+      computeMs + (isLate ? 2 * limit.ms : 0) + (random.chance(0.3) ? drawMs(random, 300) : 0),
+    );
     return Promise.all(rounds.map((round, offset) => this.runRound(round, first + offset)));
+  }
+
+  private isStruck(round: Round | undefined): boolean {
+    const { member } = this.context;
+    const told = this.told ?? member.members;
+    return told[Math.floor((round?.trouble?.member ?? 0) * told.length)] === member.id;
   }
 
   private runRound(round: Round, index: number): Promise<Collective> {
     const { member, random } = this.context;
     const told = (this.told ??= member.members);
     const { trouble, isUnfitForAll } = round;
-    const isStruck = told[Math.floor((trouble?.member ?? 0) * told.length)] === member.id;
-    const what = isStruck && !this.tried.has(index) ? (trouble?.what ?? null) : null;
+    const what = this.isStruck(round) && !this.tried.has(index) ? (trouble?.what ?? null) : null;
     this.tried.add(index);
     const flaw = isUnfitForAll ? 'unfit-for-all' : what === 'unfit' || what === 'odd' ? what : null;
     let { kind } = round;

@@ -77,9 +77,7 @@ class Run {
       recorder.history.views.some(
         (view) => view.member === member.id && view.members.length >= scenario.size,
       );
-    const waitsUntilMs = this.cluster.now + 5 * TTL_MS;
-    while (!isNewcomer && !context.isOver && !hasMetAll() && this.cluster.now < waitsUntilMs)
-      await recorder.sleep(20);
+    while (!isNewcomer && !context.isOver && !hasMetAll()) await recorder.sleep(20);
     const errands = new Errands(context);
     const hasFinished = await new Rounds(context, (round) => this.arrive(round)).run({
       isNewcomer,

@@ -80,7 +80,7 @@ export const drawMs = (random: SeededRandom, mostMs: number): number =>
 export const drawLimit = (random: SeededRandom): Limit =>
   random.chance(0.1)
     ? { by: 'signal', ms: 0 }
-    : { by: random.pick(['deadline', 'signal']), ms: drawMs(random, 400) };
+    : { by: random.pick(['deadline', 'deadline', 'signal']), ms: drawMs(random, 400) };
 
 const drawRounds = (random: SeededRandom, troubleChance: number): Round[] => {
   const rounds: Round[] = [];
@@ -111,7 +111,7 @@ const drawRounds = (random: SeededRandom, troubleChance: number): Round[] => {
 
 const drawBlows = (random: SeededRandom, roundCount: number): Blow[] => {
   const kind = random.pick([
-    ...(['kill', 'kill', 'kill', 'join', 'join', 'leave', 'stall', 'long-stall'] as const),
+    ...(['kill', 'kill', 'kill', 'join', 'join', 'join', 'leave', 'stall', 'long-stall'] as const),
     random.pick(['damage', 'remove'] as const),
   ]);
   const afterMs = random.chance(0.3) ? 0 : drawMs(random, 300);
