@@ -17,6 +17,7 @@ const FIRST_SEED = amount('FLOCKSTEP_FIRST_SEED', 1, 1);
 const LAST_SEED = FIRST_SEED + SEEDS - 1;
 
 const counts: Record<string, number> = {};
+let refusedMounts = 0;
 
 for (let seed = FIRST_SEED; seed <= LAST_SEED; seed += 1) {
   const scenario = drawScenario(seed);
@@ -24,6 +25,7 @@ for (let seed = FIRST_SEED; seed <= LAST_SEED; seed += 1) {
     const history = await runScenario(scenario);
     const violations = check(history);
     if (violations.length > 0) assert.fail(describeHistory(history, violations));
+    if (history.mountRefusedAt !== undefined) refusedMounts += 1;
     for (const [name, count] of Object.entries(casesOf(scenario, history)))
       counts[name] = (counts[name] ?? 0) + count;
   });
@@ -31,7 +33,8 @@ for (let seed = FIRST_SEED; seed <= LAST_SEED; seed += 1) {
 
 if (SEEDS >= SHORT_SEEDS)
   test('the seeds have reached every case', (context) => {
-    context.diagnostic(JSON.stringify(counts));
+    context.diagnostic(JSON.stringify({ ...counts, refusedMounts }));
+    assert.ok(refusedMounts <= SEEDS / 20, 'few runs end early because their mount is unfit');
     assert.notDeepEqual(counts, {});
     assert.deepEqual(
       Object.keys(counts).filter((name) => counts[name] === 0),

@@ -631,7 +631,7 @@ export const MUTANTS: readonly Mutant[] = [
     text: 'await this.giveUp(error).catch(() => undefined);',
     replacement: '',
     tests: ['model/group-histories'],
-    pattern: /^seed 1?\d:/,
+    pattern: /style (skip|retry)/,
   },
   {
     name: 'group-ends-calls-at-a-view-change',

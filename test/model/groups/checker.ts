@@ -14,7 +14,8 @@ import { Facts, isGivenUp } from './facts.ts';
 import type { History } from './history.ts';
 
 /** Whether nobody has died, no file was damaged, and nothing that carries a value was given up. */
-export const isOrderly = ({ incidents, operations, damaged }: History): boolean =>
+export const isOrderly = ({ incidents, operations, damaged, mountRefusedAt }: History): boolean =>
+  mountRefusedAt === undefined &&
   damaged.length === 0 &&
   incidents.every(({ kind }) => kind !== 'killed' && kind !== 'stalled-beyond-ttl') &&
   operations.every(

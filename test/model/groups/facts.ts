@@ -37,7 +37,8 @@ export class Facts {
 
   /** Whether nothing that may end the member has happened to it before `at`. */
   isHealthy(member: string, at = Infinity): boolean {
-    return !this.isDoomed(member, at) && !this.hasJoinedTooLate(member);
+    const { mountRefusedAt = Infinity } = this.history;
+    return at <= mountRefusedAt && !this.isDoomed(member, at) && !this.hasJoinedTooLate(member);
   }
 
   isDoomed(member: string, at = Infinity): boolean {

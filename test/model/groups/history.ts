@@ -103,4 +103,6 @@ export interface History {
   readonly damaged: number[];
   /** The names in `payloads/` after all members have ended. */
   readonly leftFiles: string[];
+  /** When the lock's proof began that the drawn stale reads have failed. That ends the whole job. */
+  mountRefusedAt?: number;
 }

@@ -17,12 +17,17 @@ const MEMBERS_MAX = 5;
 /** What has not ended by then waits for ever. Runs take a tenth of it. */
 const RUN_MS_MAX = 200_000;
 
-const memberOptions = (recorder: Recorder): MemberOptions => {
+const UNFIT_MOUNT = /no way of reading was current/;
+
+const memberOptions = (recorder: Recorder, hasFileFaults: boolean): MemberOptions => {
   let member = '';
   const onEvent = (event: ClusterEvent): void => {
+    const { history } = recorder;
+    if (event.type === 'ended' && hasFileFaults && UNFIT_MOUNT.test(event.error?.message ?? ''))
+      history.mountRefusedAt ??= history.views.findLast((view) => view.member === member)?.at ?? 0;
     if (event.type !== 'joined' && event.type !== 'view') return;
     member = event.members[event.rank] ?? '';
-    recorder.history.views.push({ ...recorder.now(), member, members: event.members });
+    history.views.push({ ...recorder.now(), member, members: event.members });
   };
   return { onEvent, procedures: proceduresOf(recorder, () => member) };
 };
@@ -168,6 +173,7 @@ class Run {
 export const runScenario = async (scenario: Scenario): Promise<History> => {
   const { seed, size, clients, mayJoin, style, hasFileFaults } = scenario;
   const recorder = new Recorder();
+  const { history } = recorder;
   const cluster = await startCluster({
     masters: style === 'wait' ? 1 : size,
     clients,
@@ -175,10 +181,13 @@ export const runScenario = async (scenario: Scenario): Promise<History> => {
     join: mayJoin,
     options: { memberTtlMs: TTL_MS },
     faults: hasFileFaults ? { drawn: { visibilityMsMax: 150, budget: 20 } } : {},
-    memberOf: () => memberOptions(recorder),
+    memberOf: () => memberOptions(recorder, hasFileFaults),
+  }).catch((error: unknown) => {
+    if (history.mountRefusedAt === undefined) throw error;
+    return null;
   });
+  if (cluster === null) return history;
   recorder.cluster = cluster;
-  const { history } = recorder;
   try {
     await Promise.race([
       new Run(scenario, cluster, recorder).all(),
@@ -187,6 +196,8 @@ export const runScenario = async (scenario: Scenario): Promise<History> => {
       allEnded(cluster),
     ]);
     history.leftFiles.push(...(cluster.world?.files.pristineNames(PAYLOADS) ?? []));
+  } catch (error) {
+    if (history.mountRefusedAt === undefined) throw error;
   } finally {
     await cluster.close();
   }
