@@ -21,7 +21,9 @@ let refusedMounts = 0;
 
 for (let seed = FIRST_SEED; seed <= LAST_SEED; seed += 1) {
   const scenario = drawScenario(seed);
-  test(`seed ${seed}: a group of the style ${scenario.style} keeps the four rules`, async () => {
+  const isSplit = scenario.blows.some(({ kind }) => kind === 'kill-after-first-answer');
+  const what = `${scenario.style}${isSplit ? ' with a split outcome' : ''}`;
+  test(`seed ${seed}: a group of the style ${what} keeps the four rules`, async () => {
     const history = await runScenario(scenario);
     const violations = check(history);
     if (violations.length > 0) assert.fail(describeHistory(history, violations));

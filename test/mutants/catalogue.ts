@@ -631,7 +631,7 @@ export const MUTANTS: readonly Mutant[] = [
     text: 'await this.giveUp(error).catch(() => undefined);',
     replacement: '',
     tests: ['model/group-histories'],
-    pattern: /style (skip|retry)/,
+    pattern: /style skip/,
   },
   {
     name: 'group-ends-calls-at-a-view-change',
@@ -656,6 +656,6 @@ export const MUTANTS: readonly Mutant[] = [
     text: 'this.roster.ids.map((id) => this.ask(id))',
     replacement: '[]',
     tests: ['model/group-histories'],
-    pattern: /^seed 1?\d:/,
+    pattern: /with a split outcome/,
   },
 ];

@@ -1,13 +1,14 @@
 /** Runs a scenario in the simulation, and returns its history. */
 import type { ClusterEvent, MemberOptions } from '../../../src/index.ts';
 import {
+  NO_FAULTS,
   SeededRandom,
   startCluster,
   type TestCluster,
   type TestMember,
 } from '../../../src/testing/index.ts';
 import { Errands, proceduresOf } from './errands.ts';
-import type { History } from './history.ts';
+import type { History, Operation } from './history.ts';
 import { Recorder } from './recorder.ts';
 import { Rounds, type ProgramContext } from './rounds.ts';
 import { drawMs, TTL_MS, type Blow, type Scenario } from './scenario.ts';
@@ -108,9 +109,10 @@ class Run {
     }
   }
 
-  private async strike({ kind, afterMs, victim }: Blow): Promise<void> {
+  private async strike({ kind, round, afterMs, victim }: Blow): Promise<void> {
     const { recorder, random } = this;
     await recorder.sleep(afterMs);
+    if (kind === 'kill-after-first-answer') await this.awaitFirstAnswer(round);
     if (kind === 'join') return this.join();
     if (kind === 'damage' || kind === 'remove') return this.damage(kind);
     const oldest = this.living[0]?.member.members ?? [];
@@ -119,13 +121,28 @@ class Run {
     if (context === undefined || ranked.length === 1) return;
     const { member } = context;
     if (kind === 'leave') return this.leave(context, random.chance(0.5));
-    if (kind === 'kill') {
+    if (kind.startsWith('kill')) {
       recorder.note(member.id, 'killed');
       context.isOver = true;
       return member.kill();
     }
     recorder.note(member.id, kind === 'stall' ? 'stalled' : 'stalled-beyond-ttl');
     member.pause(TTL_MS * (kind === 'stall' ? 0.3 * random.unit() : 0.9 + random.unit()));
+  }
+
+  /** A slow server lets more time pass between root's answers. */
+  private async awaitFirstAnswer(round: number): Promise<void> {
+    const { faults } = this.cluster.world ?? {};
+    const { latencyMs } = faults?.plan ?? NO_FAULTS;
+    faults?.update({ latencyMs: { min: 0.1, max: 60 } });
+    const isAnswered = (each: Operation): boolean =>
+      each.type === 'collective' &&
+      each.round === round &&
+      each.ended !== undefined &&
+      each.member !== each.members[0];
+    while (this.living.length > 1 && !this.recorder.history.operations.some(isAnswered))
+      await this.recorder.sleep(2);
+    faults?.update({ latencyMs });
   }
 
   /** A member that has not begun would take the newcomer for one of those that it has waited for. */

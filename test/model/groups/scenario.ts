@@ -55,7 +55,15 @@ export interface Errand {
 
 /** It strikes `afterMs` after the first member has arrived at its round. */
 export interface Blow {
-  readonly kind: 'kill' | 'stall' | 'long-stall' | 'join' | 'leave' | 'damage' | 'remove';
+  readonly kind:
+    | 'kill'
+    | 'kill-after-first-answer'
+    | 'stall'
+    | 'long-stall'
+    | 'join'
+    | 'leave'
+    | 'damage'
+    | 'remove';
   readonly round: number;
   readonly afterMs: number;
   /** 0 is root. */
@@ -135,12 +143,31 @@ export const drawErrand = (random: SeededRandom, mayGiveUp: boolean): Errand => 
   limit: mayGiveUp && random.chance(0.1) ? drawLimit(random) : null,
 });
 
+/** Rounds of different kinds cannot be paired, so a program that falls behind shows most in a loop. */
+const asLoop = (random: SeededRandom, rounds: readonly Round[]): Round[] => {
+  const loop = { kind: random.pick(KINDS), root: random.unit(), isUnfitForAll: false };
+  return rounds.map((round) => {
+    const trouble = random.chance(0.25) ? { member: random.unit(), what: drawLimit(random) } : null;
+    return { ...round, ...loop, trouble };
+  });
+};
+
+/** Makes one round's answers so large that root posts them one by one, and kills root meanwhile. */
+const splitOutcome = (random: SeededRandom, rounds: Round[]): Blow => {
+  const round = random.below(rounds.length);
+  const split = { kind: 'broadcast', shape: 'medium', isUnfitForAll: false, trouble: null };
+  Object.assign(rounds[round] ?? {}, split);
+  return { kind: 'kill-after-first-answer', round, afterMs: 0, victim: 0 };
+};
+
 export const drawScenario = (seed: number): Scenario => {
   const random = new SeededRandom(`scenario ${seed}`);
   const style = random.pick(STYLES);
   const size = random.pick([2, 2, 3, 3, 3, 3, 4, 5]);
   const endsAtTrouble = style === 'repeat' || style === 'wait';
-  const rounds = drawRounds(random, random.pick(endsAtTrouble ? [0, 0, 0.1] : [0, 0.15, 0.4]));
+  const drawn = drawRounds(random, random.pick(endsAtTrouble ? [0, 0, 0.1] : [0, 0.15, 0.4]));
+  const twist = random.fork('twist');
+  const rounds = style === 'skip' && twist.chance(0.7) ? asLoop(twist, drawn) : drawn;
   const blows = Array.from({ length: random.pick([0, 1, 1, 2, 3]) }, () =>
     drawBlows(random, rounds.length),
   ).flat();
@@ -148,6 +175,7 @@ export const drawScenario = (seed: number): Scenario => {
   for (const { kind, round } of blows)
     if (random.chance(kind === 'join' ? 0.7 : 0.3))
       Object.assign(rounds[round] ?? {}, { computeMs: (kind === 'join' ? 0.7 : 1.4) * TTL_MS });
+  if (size > 2 && twist.chance(0.25)) blows.push(splitOutcome(twist, rounds));
   return {
     seed,
     style,
