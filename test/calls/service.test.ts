@@ -60,6 +60,16 @@ for (const persistent of [false, true])
       assert.deepEqual(callFiles(world), []);
     }));
 
+test('a reply that is too large for the cache is sent all the same', () =>
+  simulate({ seed: 'service', clients: 2 }, async (world) => {
+    const { callers } = startCallers(world, 2);
+    const [first] = await opened(callers);
+    assert.ok(first !== undefined);
+    const text = 'x'.repeat(100_000);
+    assert.deepEqual(result(await first.call(1, 'echo', { text })), { text });
+    assert.deepEqual(await exitCodes(callers), [0, 0]);
+  }));
+
 test('what a call ends with: a no, an unknown procedure, arguments that do not fit', () =>
   simulate({ seed: 'service-no', clients: 2 }, async (world) => {
     const { callers, effects } = startCallers(world, 2);

@@ -581,6 +581,22 @@ export const MUTANTS: readonly Mutant[] = [
     pattern: /threads: a cancelled command/,
   },
   {
+    name: 'value-with-another-digest-is-delivered',
+    file: 'agent/values/transfer.ts',
+    text: "if (hash.digest('hex') !== sha256)",
+    replacement: "if (hash.digest('hex') === '')",
+    tests: ['model/groups'],
+    pattern: /whose file is changed/,
+  },
+  {
+    name: 'recovery-keeps-the-messages-of-the-failed-round',
+    file: 'agent/group/inbox.ts',
+    text: ' || filter.recovery >= message.oldSince',
+    replacement: '',
+    tests: ['model/groups'],
+    pattern: /separates the messages/,
+  },
+  {
     name: 'python-takes-a-value-with-another-digest',
     file: 'python/flockstep/_unpack.py',
     text: 'source.check_end(sha256)',

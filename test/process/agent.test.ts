@@ -292,3 +292,25 @@ test('agents join and leave while the job goes on; what waits for their meeting 
   lonely.child.stdin?.end();
   assert.equal(await lonely.ended, 75, lonely.words);
 });
+
+test('a client of lines alone gets large values, and a line that is refused counts as its round', async (context) => {
+  const ground = makeGround(context, 0);
+  const both = [0, 1].map(
+    (rank) => new AgentProcess(context, agentOptions(ground, ['--size', '2', '--rank', `${rank}`])),
+  );
+  const [first, second] = both as [AgentProcess, AgentProcess];
+  for (const agent of both) agent.hello();
+  for (const agent of both) agent.say({ type: 'join' });
+  await Promise.all(both.map((agent) => agent.next('open')));
+  const exchange = (agent: AgentProcess, payload: unknown) =>
+    agent.ask({ type: 'exchange', kind: 'x', payload });
+  const large = 'x'.repeat(100_000);
+  for (const answer of await Promise.all(both.map((agent) => exchange(agent, large))))
+    assert.deepEqual(answer.type === 'exchanged' && answer.payloads, [large, large]);
+  for (const payload of ['12345678901234567891', `"${'x'.repeat(3_000_000)}"`]) {
+    first.line(`{"id":1000,"type":"exchange","kind":"x","payload":${payload}}`);
+    for (const answer of await Promise.all([exchange(first, 2), exchange(second, 1)]))
+      assert.equal(answer.type === 'refused' && answer.reason, 'broken');
+    await Promise.all(both.map((agent) => agent.ask({ type: 'recover' })));
+  }
+});

@@ -253,3 +253,16 @@ test('more operations at once than the agent takes in do not block each other', 
     }),
   );
 });
+
+test('a program without a listener is warned when a map reuses results', async (context) => {
+  const ground = makeGround(context, 0);
+  const warn = context.mock.method(process, 'emitWarning', () => {});
+  for (const warnings of [[], ['ResumeWarning']]) {
+    await using cluster = await join(optionsOf(ground, 1, 0));
+    assert.deepEqual(await cluster.map([1, 2], (value) => 2 * value), [2, 4]);
+    assert.deepEqual(
+      warn.mock.calls.map((call) => call.arguments[1]),
+      warnings,
+    );
+  }
+});

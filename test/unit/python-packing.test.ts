@@ -53,13 +53,14 @@ test('typed arrays and bytes go to Python without NumPy, and back', { skip: PLAI
     inner: [BigInt64Array.of(-(2n ** 63n)), Uint8Array.of(10), new Uint16Array(0)],
     texts: ['\ud800', '😀\n'],
     zero: -0,
+    large: 2 ** 60,
   };
   const sent = { ...same, buffer: Buffer.from('a'), absent: undefined, holes: [undefined] };
   const expression = String.raw`{
     "floats": array("d", [float("nan"), -0.0, 0.1]),
     "inner": [array("q", [-2**63]), b"\n", array("H")],
     "texts": ["\ud800", "\U0001F600\n"],
-    "zero": -0.0, "buffer": b"a", "holes": [None]}`;
+    "zero": -0.0, "large": 2.0 ** 60, "buffer": b"a", "holes": [None]}`;
   assert.deepEqual(throughPython(PLAIN, sent, expression), {
     ...same,
     buffer: Uint8Array.of(97),
