@@ -1,7 +1,7 @@
 /** The packed form of values: what arrives, what is refused, and what damage gives. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { NdArray } from '../../src/agent/values/nd-array.ts';
 import { pack, sizeOf, unpack, Unpacker, VALUE_BYTES_MAX } from '../../src/agent/values/pack.ts';
 
