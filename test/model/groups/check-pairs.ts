@@ -1,6 +1,6 @@
 /** Rule 3: the messages and calls between two healthy members do not depend on a third. */
 import { isDeepStrictEqual } from 'node:util';
-import { endOf, hasReturned, type Facts } from './facts.ts';
+import { endOf, hasReturned, isGivenUp, type Facts } from './facts.ts';
 import type { Call, Receive, Send, Tagged } from './history.ts';
 
 interface Message {
@@ -26,6 +26,39 @@ const isFor = ({ member, from, tag, ranks }: Receive, send: Send): boolean =>
   send.to === member &&
   (tag ?? send.tag) === send.tag &&
   (from === null ? ranks.includes(send.member) : from === send.member);
+
+/**
+ * A communicator that is made after a recovery gets no message from before it. A message that is sent
+ * while either member recovers may count as old or as new.
+ */
+const ageOf = (facts: Facts, receive: Receive, send: Send): 'old' | 'new' | 'either' => {
+  const own = facts.all('recover', receive.member).filter((each) => endOf(each) < receive.began.at);
+  const recovery = own.findLast(hasReturned);
+  if (receive.isByFirst || recovery === undefined) return 'new';
+  const senders = facts.all('recover', send.member);
+  const last = senders.findLast((each) => each.id < send.id);
+  const isSettled = last === undefined || (hasReturned(last) && endOf(last) < send.began.at);
+  if (send.began.at > endOf(recovery) && isSettled) return 'new';
+  const before = own.findLast((each) => each.id < recovery.id && !isGivenUp(each));
+  const sinceAt = own.find((each) => each.id > (before?.id ?? -1))?.began.at ?? 0;
+  const partner = senders.find((each) => endOf(each) > sinceAt);
+  const { members } = recovery.result as { members: string[] };
+  return members.includes(send.member) && send.id < (partner?.id ?? 0) ? 'old' : 'either';
+};
+
+/** Whether a member that the receive waits for has been in a recovery that the receiver still owes. */
+const isSenderRecovering = (facts: Facts, receive: Receive): boolean => {
+  const { member, from, ranks, began } = receive;
+  const own = facts
+    .all('recover', member)
+    .findLast((each) => hasReturned(each) && endOf(each) < began.at);
+  return (from === null ? ranks : [from])
+    .flatMap((id) => facts.all('recover', id))
+    .some(
+      (each) =>
+        each !== own && each.began.at < endOf(receive) && endOf(each) > (own?.began.at ?? 0),
+    );
+};
 
 const checkSend = (facts: Facts, send: Send): void => {
   const { failure, ended, to, isUnfit } = send;
@@ -55,6 +88,11 @@ const checkArrival = (facts: Facts, receive: Receive, waiting: readonly Send[]):
     (rank < 0 ? receive.ranks[from] === undefined : from === rank);
   facts.demand(isRight, receive, `has got message ${send.id}, as from ${from} with tag ${tag}`);
   facts.demand(isDeepStrictEqual(data, send.value), receive, 'has got a changed value');
+  facts.demand(
+    ageOf(facts, receive, send) !== 'old',
+    receive,
+    'has got a message from before a recovery',
+  );
   const overtaken = waiting.find((each) => each.member === send.member && each.id < send.id);
   facts.demand(overtaken === undefined, receive, `has got ${send.id} before ${overtaken?.id}`);
 };
@@ -68,7 +106,9 @@ const checkReceive = (facts: Facts, receive: Receive): void => {
     .all('receive', member)
     .filter(({ id }) => id < receive.id)
     .map((each) => messageOf(each)?.data.op);
-  const sends = facts.all('send').filter((send) => isFor(receive, send));
+  const sends = facts
+    .all('send')
+    .filter((send) => isFor(receive, send) && ageOf(facts, receive, send) === 'new');
   const waiting = sends.filter(
     (send) => hasReturned(send) && !taken.includes(send.id) && !damaged.includes(send.id),
   );
@@ -79,7 +119,10 @@ const checkReceive = (facts: Facts, receive: Receive): void => {
   }
   const hasChanged =
     from === null ? !isDeepStrictEqual(ranks, ended.members) : !ended.members.includes(from);
-  const isExplained = (failure.reason === 'view' && hasChanged) || facts.isExcused(receive);
+  const isExplained =
+    (failure.reason === 'view' && hasChanged) ||
+    (failure.reason === 'broken' && isSenderRecovering(facts, receive)) ||
+    facts.isExcused(receive);
   facts.demand(isExplained, receive, 'has failed without a cause');
   // A signal may have aborted before the receive began.
   if (failure.reason === 'view' || failure.reason === 'deadline') {

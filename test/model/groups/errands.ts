@@ -48,10 +48,11 @@ export class Errands {
     await Promise.all([this.running, ...this.afterChanges]);
     recorder.note(member.id, 'draining');
     for (const from of new Set(recorder.history.views.map((view) => view.member))) {
-      const world = member.communicator();
+      // Only a communicator from before all recoveries gets every message.
+      const world = this.first;
       // A receive from a member that is gone must end by itself.
       const mayReceive = async (): Promise<boolean> =>
-        !world.members.includes(from) || (await world.probe({ from }).catch(() => null)) !== null;
+        !member.members.includes(from) || (await world.probe({ from }).catch(() => null)) !== null;
       const isKnown = recorder.history.views.some(
         (view) => view.member === member.id && view.members.includes(from),
       );
@@ -148,7 +149,7 @@ export class Errands {
     const operation = await recorder.perform<Receive>(
       member,
       limit,
-      () => ({ type: 'receive', from, tag, ranks: world.members }),
+      () => ({ type: 'receive', from, tag, ranks: world.members, isByFirst: world === this.first }),
       (_, options) => world.receive(filter, options),
     );
     if (operation.failure?.reason === 'view') this.context.ranks = member.members;

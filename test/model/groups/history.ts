@@ -73,6 +73,8 @@ export interface Receive extends Begun {
   readonly tag: number | null;
   /** The members of the communicator. */
   readonly ranks: readonly string[];
+  /** Whether the communicator is the program's first one. Any other is made for this receive. */
+  readonly isByFirst: boolean;
 }
 
 export interface Call extends Begun {
