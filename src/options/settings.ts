@@ -296,7 +296,9 @@ const forwardedFlags = ({ flags, typed }: Parsed): JobFlags =>
 export const withJoinByDefault = (parsed: Parsed, launched: Launched): Parsed => {
   const { values } = parsed;
   const isPlaced = isOneOfSeveral(launched) || (values.size ?? values.rank) !== undefined;
-  return isPlaced ? parsed : { ...parsed, values: { ...values, join: true } };
+  return isPlaced || values.join === true
+    ? parsed
+    : { ...parsed, values: { ...values, join: true } };
 };
 
 export const settingsOf = (parsed: Parsed, launched: Launched, host: HostFacts): Settings => {

@@ -112,7 +112,7 @@ test(
 );
 
 /** Code blocks of the pages that are about programs. */
-const examples = ['how-to/typescript.md', 'reference/calls.md'].flatMap((page) =>
+const examples = ['how-to/typescript.md', 'reference/calls.md', 'how-to/map.md'].flatMap((page) =>
   [
     ...readFileSync(join(repository, 'docs', page), 'utf8').matchAll(
       /```ts\n(import [\s\S]*?)```/g,
@@ -160,9 +160,10 @@ test(
       /^0 1 of 1 done$/,
       /^one done 0 \d+ results\//,
       /^the job is over, status 0$/,
-      /what rank-0 asked for: \{"key":"k"\}/,
+      /^ticket 1$/,
       // A job of one item may end before the call is answered.
       /first: 0|refused|unknown/,
+      /^8 16 111$/,
     ];
     assert.equal(said.length, expected.length);
     for (const [index, pattern] of expected.entries())
