@@ -18,7 +18,8 @@ const MEMBERS_MAX = 5;
 /** What has not ended by then waits for ever. Runs take a tenth of it. */
 const RUN_MS_MAX = 200_000;
 
-const UNFIT_MOUNT = /no way of reading was current/;
+/** The proof fails closed on a mount whose drawn delays hide both a rewritten file and a new name. */
+const UNFIT_MOUNT = /no way of reading was current|data was not current under the reacquired lock/;
 
 const memberOptions = (recorder: Recorder, hasFileFaults: boolean): MemberOptions => {
   let member = '';
