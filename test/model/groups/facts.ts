@@ -47,9 +47,10 @@ export class Facts {
     );
   }
 
-  /** The job stops when all its members leave, also for one that is joining at that moment. */
+  /** The job stops when all its members leave, also for those that are joining at that moment. */
   private hasJoinedTooLate(member: string): boolean {
-    const others = this.seen(member)[0]?.filter((id) => id !== member) ?? [];
+    const [first = []] = this.seen(member);
+    const others = first.filter((id) => this.seen(id)[0]?.join() !== first.join());
     const metAt = (id: string): number | undefined =>
       this.history.views.find((view) => view.member === id && view.members.includes(member))?.at;
     return others.length > 0 && others.every((id) => this.isDoomed(id, metAt(id)));

@@ -29,7 +29,7 @@ export const drawValue = (random: SeededRandom, op: number, shape: Shape | 'unfi
     arrays: () => ({ floats: numbers(3), more: [Buffer.from(word), BigInt64Array.of(-1n)] }),
     medium: () => word.repeat(2_500),
     large: () => (random.chance(0.5) ? word.repeat(7_000) : numbers(7_000)),
-    unfit: () => random.pick([new Date(0), new Map([[1, 2]]), Number.NaN, [() => 1]]),
+    unfit: () => random.pick([new Date(0), new Map([[1, 2]]), Number.NaN, [Math.abs]]),
   }[shape]();
   return { op, data };
 };
