@@ -8,6 +8,7 @@
 import { boundedText } from '../records/errors.ts';
 import type { Clock } from '../ports/clock.ts';
 import type { SharedDirectory } from '../ports/directory.ts';
+import type { Log } from '../ports/log.ts';
 import type { Wakeup } from '../ports/wakeup.ts';
 import { contentDigest } from '../records/content.ts';
 import { contributionOf, decisionOf, type PhaseKey } from './rules/exchange.ts';
@@ -34,6 +35,8 @@ export interface ExchangeContext {
   readonly directory: SharedDirectory;
   readonly clock: Clock;
   readonly wakeup: Wakeup;
+  /** Gets a debug line when root refuses a message because of its token. */
+  readonly log?: Log;
   /** The reason to abandon the exchange, such as a view change, or ''. */
   readonly interrupted?: () => string;
   /** Whether a peer's failure with this code ends the exchange. By default every failure does. */
@@ -185,7 +188,13 @@ const asRoot = async (
   const missing = new Set(context.peers.ranks);
   const poll = (): Failed | 'complete' | null => {
     for (const rank of missing) {
-      const message = contributionOf(context.peers.get(rank).poll(), key);
+      const frame = context.peers.get(rank).poll();
+      const message = contributionOf(frame, key);
+      if (message === null && frame?.contribution?.phase === key.phase)
+        context.log?.debug(
+          { rank, phase: key.phase, token: frame.contribution.token, expected: key.token },
+          'a message of another generation or view is refused',
+        );
       if (message === null) continue;
       records[rank] = message;
       missing.delete(rank);

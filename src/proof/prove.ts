@@ -9,6 +9,7 @@
  * directory.
  */
 import type { RootObserver } from '../ports/locks.ts';
+import type { Log } from '../ports/log.ts';
 import { proofTranscript } from '../records/digest.ts';
 import type { Exchange, ExchangeResult } from '../ports/exchange.ts';
 import {
@@ -52,6 +53,8 @@ export interface ProofInput extends ProofSources {
   /** The roots that the capability names, which the proof checks again. */
   readonly roots: readonly RootObserver[];
   readonly admitted?: (members: readonly Member[]) => void;
+  /** Gets a debug line for each phase that all masters have passed. */
+  readonly log?: Log;
 }
 
 /** Always resolves with a result, except that interruptions and broken invariants are thrown. */
@@ -100,6 +103,7 @@ class ProofRun {
     const { topology } = progress;
     this.#input.admitted?.(topology.members);
     if (topology.representatives.length < 2) return unverifiedResult(this.#facts(), topology);
+    this.#logPassed(MEMBERSHIP, progress);
     return this.#prove(progress);
   }
 
@@ -113,6 +117,7 @@ class ProofRun {
       const admitted = admitPhase(progress, phase, exchanged.payloads);
       if (!admitted.ok) return this.#refusedAt(phase, progress, admitted.error);
       progress = admitted.progress;
+      this.#logPassed(phase, progress);
     }
     return this.#commit(progress);
   }
@@ -165,7 +170,17 @@ class ProofRun {
     if (!exchanged.ok) return failed(exchanged.error);
     const admitted = admitTranscripts(topology, { generation, transcript }, exchanged.payloads);
     if (!admitted.ok) return failed(admitted.error);
+    this.#logPassed(TRANSCRIPT_COMMIT, progress);
     return verifiedResult(this.#facts(), { topology, holders, counts, ways, transcript });
+  }
+
+  #logPassed(phase: string, { topology, locks, counts }: Progress): void {
+    const { log, generation } = this.#input;
+    const sizes = { masters: topology.members.length, holders: locks.length };
+    log?.debug(
+      { generation: String(generation), phase, ...sizes, ...counts },
+      'all masters have passed a phase of the proof',
+    );
   }
 
   async #exchange(phase: string, message: object, localStartMs: number): Promise<ExchangeResult> {

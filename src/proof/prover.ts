@@ -141,7 +141,7 @@ export class Prover {
   exchange(timeoutMs: number, generation: Generation = 0n): Exchange {
     const { membership, interrupted, countsFailure } = this.context;
     const { own, peers, rank, view, ports } = membership;
-    const { directory, clock, wakeup } = ports;
+    const { directory, clock, wakeup, log } = ports;
     const token = exchangeToken(lockIdentity(view.epoch), generation);
     const exchange = makeExchange(
       {
@@ -152,6 +152,7 @@ export class Prover {
         directory,
         clock,
         wakeup,
+        log,
         ...(interrupted === undefined ? {} : { interrupted }),
         ...(countsFailure === undefined ? {} : { countsFailure }),
         largeViewPollMs: largeViewPollMsOf(membership),
@@ -250,6 +251,7 @@ export class Prover {
       inputs,
       roots,
       proved: this.proved,
+      log: ports.log,
       admitted: (known) => ports.reach?.(reachOf(known, rank)),
     });
   }

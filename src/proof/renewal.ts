@@ -204,6 +204,7 @@ export class Renewal {
       roots: ports.roots,
       nonceFiles,
       proved,
+      log: ports.log,
     });
     const refusal = resultRefusal(this.state, result);
     if (refusal === '') {
