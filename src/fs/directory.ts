@@ -29,6 +29,7 @@ import {
   unlinkIfPresent,
   writeNewFile,
 } from './durable.ts';
+import { noteJobDirectory } from './file-calls.ts';
 import { existsNow } from './file-stamp.ts';
 import { HeldFolder } from './registers/held-folder.ts';
 import { hasServerTime, keepsOwnTime, mountOf } from './mount/mount.ts';
@@ -77,6 +78,7 @@ export class RealDirectory implements SharedDirectory {
   constructor(root: string, options: RealDirectoryOptions = {}) {
     invariant(isAbsolute(root) && !root.endsWith('/'), 'the root is an absolute host directory');
     this.root = root;
+    noteJobDirectory(root);
     this.#syncRegisters = options.syncRegisters;
   }
 

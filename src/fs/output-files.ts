@@ -37,6 +37,7 @@ import {
   writeAllAt,
   writeNewFile,
 } from './durable.ts';
+import { noteJobDirectory } from './file-calls.ts';
 import { pathBelow } from './file-names.ts';
 import { modifiedUsOf, versionKey } from './file-stamp.ts';
 import { yieldIfDue, yieldToEventLoop } from './listing.ts';
@@ -129,6 +130,7 @@ export class RealOutputFiles implements OutputFiles {
 
   constructor(root: string) {
     this.#root = root;
+    noteJobDirectory(root);
   }
 
   hostPath(path: string): string {

@@ -6,8 +6,9 @@
  * last component is not followed. The content may be incomplete or stale; readers verify it by its
  * digest.
  *
- * The calls are synchronous on purpose. Every poll of a register opens, reads and closes a small
- * file, which takes about 10 µs, a tenth of the time of the asynchronous calls.
+ * `readRegularFile` is synchronous on purpose. Every poll of a register opens, reads and closes a small
+ * file, which takes about 10 µs, a tenth of the time of the asynchronous calls. What is read for
+ * each item goes through `readWholeFile`.
  */
 import { closeSync, constants, fstatSync, openSync, readSync, readdirSync } from 'node:fs';
 import {
@@ -19,6 +20,7 @@ import {
 } from '../records/errors.ts';
 import type { FileReading } from '../ports/directory.ts';
 import { readingProgress } from '../ports/reading-progress.ts';
+import { callsFor, type FileCalls } from './file-calls.ts';
 
 // With O_NONBLOCK, a FIFO under the name cannot hang the master. Regular files ignore the flag,
 // except that a delegation held by another client causes EAGAIN, which openForReading handles.
@@ -69,6 +71,25 @@ export const openFresh = (path: string | Buffer, flags: number, mode?: number): 
       if (retries === 0 || errnoOf(error) !== 'ESTALE') throw error;
     }
 };
+
+/** Like `openFresh`, by the given calls. */
+export const openWith = async (
+  calls: FileCalls,
+  path: string | Buffer,
+  flags: number,
+  mode?: number,
+): Promise<number> => {
+  for (let retries = STALE_RETRIES; ; retries--)
+    try {
+      return await calls.open(path, flags, mode);
+    } catch (error) {
+      if (retries === 0 || errnoOf(error) !== 'ESTALE') throw error;
+    }
+};
+
+/** Like `closeQuietly`, by the given calls. */
+export const closeWith = (calls: FileCalls, descriptor: number): Promise<void> =>
+  calls.close(descriptor).catch(() => undefined);
 
 /** Reused by every read; its content never leaves this module. */
 const scratch = Buffer.allocUnsafeSlow(64 * 1024);
@@ -204,6 +225,55 @@ export const readRegularFile = (
   known: Uint8Array | null = null,
 ): Uint8Array | null =>
   withOpenFile(path, (descriptor) => readToEnd(descriptor, path, maxBytes, known));
+
+const readWith = async (
+  calls: FileCalls,
+  descriptor: number,
+  path: string,
+  maxBytes: number,
+): Promise<Uint8Array> => {
+  const status = await calls.fstat(descriptor);
+  if (!status.isFile()) throw notRegular(path);
+  if (status.size > maxBytes) throw tooLarge(path, maxBytes);
+  // The byte of room beyond the size shows whether the file has grown.
+  let target = Buffer.allocUnsafe(Number(status.size) + 1);
+  for (let filled = 0; ;) {
+    const count = await calls.read(descriptor, target.subarray(filled), filled);
+    filled += count;
+    if (filled > maxBytes) throw tooLarge(path, maxBytes);
+    if (filled === target.length) target = Buffer.concat([target], 2 * filled + scratch.length);
+    else if (count === 0 || filled === Number(status.size)) return target.subarray(0, filled);
+  }
+};
+
+/** Like `readRegularFile`, but in the thread pool where the medium is not quick. */
+export const readWholeFile = async (
+  path: string,
+  maxBytes: number,
+  calls: FileCalls = callsFor(path),
+): Promise<Uint8Array | null> => {
+  if (calls.isQuick) return readRegularFile(path, maxBytes);
+  let descriptor: number;
+  try {
+    descriptor = await calls.open(path, READ_FLAGS).catch((error: unknown) => {
+      if (errnoOf(error) !== 'EAGAIN') throw error;
+      return calls.open(path, BLOCKING_FLAGS);
+    });
+  } catch (error) {
+    if (isAbsent(error)) return null;
+    throw openError('open', path, error);
+  }
+  try {
+    const bytes = await readWith(calls, descriptor, path, maxBytes);
+    readingProgress.listener?.onRead(path, bytes.length);
+    return bytes;
+  } catch (error) {
+    if (isAbsent(error)) return null;
+    throw storeError('read', path, error);
+  } finally {
+    await closeWith(calls, descriptor);
+  }
+};
 
 /** These errnos mean that the name exists but cannot be read as a file by this user. */
 const REFUSED_ERRNOS: ReadonlySet<string> = new Set(['EACCES', 'EPERM', ...IRREGULAR_ERRNOS]);
