@@ -391,6 +391,18 @@ const callFiles = (directory: RealDirectory, journals: string | null) => {
   return { journal, outbox };
 };
 
+/** True if the run is certain to need its workers, which then start while the lock is proved. */
+const expectsWork = (
+  host: HostOptions,
+  options: MasterOptions,
+  directory: RealDirectory,
+): boolean =>
+  host.watch === true ||
+  options.explore !== undefined ||
+  // The setup may rebuild the program, so its end decides which items run.
+  (options.rerun === 'changed' && host.equipment?.setup !== undefined) ||
+  (directory.listFresh(layout.views) ?? []).length === 0;
+
 /**
  * Prepares the directories, locks and workers of a master on this host, for `runMaster`. Rejects
  * with E_USAGE, E_COMMAND, E_DIRECTORY, E_RECORD, E_NATIVE … before anything is coordinated.
@@ -431,11 +443,12 @@ export const openHost = async (
   const needsDigest = pool !== null || corpus.needsDigest;
   const { corpusOf, nextIncarnation } = corpusPorts({ ...corpus, needsDigest }, ports, draw);
   const spare = new SpareHost();
+  const startsOnDemand = !expectsWork(host, options, directory);
   const { onSetUp, ...versions } = versionPorts(options, host);
   return {
     ...ports,
     probes: (kind) => {
-      if (pool === null) spare.launch();
+      if (pool === null && !startsOnDemand) spare.launch();
       return ports.probes(kind);
     },
     close: () => {
@@ -447,6 +460,7 @@ export const openHost = async (
       pool ??
       new HostedWorkerPool({
         spare,
+        startsOnDemand,
         onSetUp,
         size: options.workers,
         ...killGraceOf(options, log),

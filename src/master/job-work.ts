@@ -20,6 +20,7 @@ import { Ledger } from '../ledger/ledger.ts';
 import { Changes } from './changes.ts';
 import { StartNotices } from './start-notices.ts';
 import { isTimeUp } from './deadline.ts';
+import { isAskedToStop } from './enter.ts';
 import { hybridOf } from './hybrid.ts';
 import type { Membership } from './membership.ts';
 import { newBugEvents } from './new-bugs.ts';
@@ -78,7 +79,7 @@ export class JobWork {
   /** Recent failures of all members. Filled only while this master is root. */
   readonly failures = new LatestFailures();
   private readonly context: JobWorkContext;
-  /** Resolves once the workers can run commands. */
+  /** Resolves once the workers can run commands, or at once if they start on demand. */
   private poolReady: Promise<unknown> = Promise.resolve();
   /** Resolves when the job is open. */
   private readonly bring: Promise<Bring>;
@@ -114,7 +115,7 @@ export class JobWork {
     this.bring = new Promise((resolve) => (this.resolveBring = resolve));
   }
 
-  /** True once the ledger has been read and the workers are up. */
+  /** True once the ledger has been read and `poolReady` has resolved. */
   get isReady(): boolean {
     return this.isLoaded;
   }
@@ -124,7 +125,27 @@ export class JobWork {
     const { ports, view, incarnation, control } = this.context.start;
     const pool = ports.workers(view.epoch, incarnation);
     this.pool = pool;
-    const started = pool.start({
+    const started = pool.startsOnDemand === true ? null : this.startPool(pool);
+    const { attempts } = control;
+    const master = { epoch: view.epoch, incarnation };
+    const begun = attempts && withRetry(ports.directory, () => attempts.begin(master));
+    this.poolReady = Promise.all([started, begun]);
+    // `ready` awaits this promise later. An earlier failure takes precedence over its rejection.
+    this.poolReady.catch(() => undefined);
+  }
+
+  private starterOnDemand(pool: WorkerPool): (() => void) | undefined {
+    const onFailure = (error: unknown): void => {
+      // A launcher's signal to all processes ends a worker host that is still booting.
+      if (!isAskedToStop(this.context.start.control)) this.context.fatal(error);
+    };
+    if (pool.startsOnDemand !== true) return undefined;
+    return () => void this.startPool(pool).catch(onFailure);
+  }
+
+  private startPool(pool: WorkerPool): Promise<void> {
+    const { control } = this.context.start;
+    return pool.start({
       ready: (worker) => {
         if (this.work === null) this.readyEarly.push(worker);
         else this.work.workerReady(worker);
@@ -144,12 +165,6 @@ export class JobWork {
         );
       },
     });
-    const { attempts } = control;
-    const master = { epoch: view.epoch, incarnation };
-    const begun = attempts && withRetry(ports.directory, () => attempts.begin(master));
-    this.poolReady = begun === undefined ? started : Promise.all([started, begun]);
-    // `ready` awaits this promise later. An earlier failure takes precedence over its rejection.
-    this.poolReady.catch(() => undefined);
   }
 
   /** Creates the ledger and the work layer on the first call. Later calls only update the run. */
@@ -206,6 +221,7 @@ export class JobWork {
       asksServer: () => ports.readsQuickly?.() === false,
       corpus,
       pool: this.pool,
+      startWorkers: this.starterOnDemand(this.pool),
       ledger,
       emit: control.onEvent,
       attempts: control.attempts,
@@ -287,7 +303,7 @@ export class JobWork {
     });
   }
 
-  /** Reads the ledger, once per process, and waits until the workers can run commands. */
+  /** Reads the ledger, once per process, and waits for `poolReady`. */
   ready(): Promise<void> {
     this.load ??= (async () => {
       await this.ledger?.recover();

@@ -161,6 +161,11 @@ export interface ShutdownOutcome {
 export interface WorkerPool {
   /** Workers are numbered 1..size. */
   readonly size: number;
+  /**
+   * The master calls `start` only once the job has an open item. So a run that has nothing to do
+   * calls `shutdown` alone, and any run may call it before `start` has resolved.
+   */
+  readonly startsOnDemand?: boolean;
   /** Disables prefetching, because a worker that is ready now may never ask for another item. */
   readonly takesNoneAhead?: boolean;
   /**

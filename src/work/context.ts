@@ -37,6 +37,8 @@ export interface WorkContext {
   /** True if the master's time limit has made it kill its commands. */
   readonly isTimeUp?: () => boolean;
   readonly warn?: (text: string) => void;
+  /** Set if the pool has not been started. Called once, when the job has an open item. */
+  readonly startWorkers?: (() => void) | undefined;
   /** Asks all masters to finish their running commands and stop. */
   readonly stop: () => void;
   /** Wakes the master's main loop. */

@@ -82,12 +82,14 @@ export class Work {
   /** Starts, commits and releases that are in progress. */
   private readonly tasks = new Set<Promise<void>>();
   private isAdvanceDue = false;
+  private awaitsDemand: boolean;
   private readonly backoff = new FailureBackoff();
   /** Also checked after a stop, so that all masters report the cause that one of them detected. */
   readonly failures: TooManyFailures;
 
   constructor(context: WorkContext) {
     this.context = context;
+    this.awaitsDemand = context.startWorkers !== undefined;
     const { counters } = this;
     const watchIdleMs = context.options.watchIdleMs ?? null;
     const isFrozen = (): boolean => this.isHeldBy('probe');
@@ -335,6 +337,7 @@ export class Work {
   /** Assigns queued leases to free slots, and claims more before the workers run out. */
   tick(): void {
     if (this.isHeldBy('view')) return;
+    if (this.awaitsDemand) this.startWorkersIfNeeded();
     this.flushResults();
     this.context.workload.tick(this.loop);
     if (this.isHeldBy('user') && this.queue.length > 0) this.track(this.queue.releaseAll());
@@ -347,6 +350,13 @@ export class Work {
     if (!this.mayDelayRequests) this.context.ledger.batch.flush();
     this.releaseSurplus();
     if (startsMore && mayClaim(this.gate, this.inProgressCount)) this.claimMore(limit);
+  }
+
+  /** A leased item counts too, because another master may pass it on to idle workers. */
+  private startWorkersIfNeeded(): void {
+    if (this.draining || this.context.ledger.owners.openCount() === 0) return;
+    this.awaitsDemand = false;
+    this.context.startWorkers?.();
   }
 
   private fillSlots(): void {

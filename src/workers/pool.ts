@@ -82,6 +82,8 @@ export interface PoolOptions {
   /** Without it, commands get no worker number, devices, scratch directory or setup. */
   readonly equipment?: Equipment;
   readonly spare?: SpareHost;
+  /** See `WorkerPool`. */
+  readonly startsOnDemand?: boolean;
   /** Gets the commands' environment once `--setup` has succeeded, before any of them starts. */
   readonly onSetUp?: (environment: Readonly<NodeJS.ProcessEnv>) => void;
   /** Lets tests substitute a faulty worker host. */
@@ -114,6 +116,7 @@ const assignMessage = (worker: number, assignment: Assignment): WorkerAssign => 
 export class HostedWorkerPool implements WorkerPool {
   readonly size: number;
   readonly queuesAssignments = true;
+  readonly startsOnDemand: boolean;
   /** Messages of the host that did not match their schema. */
   quarantinedMessages = 0;
   private readonly options: PoolOptions & typeof DEFAULTS;
@@ -149,6 +152,7 @@ export class HostedWorkerPool implements WorkerPool {
     invariant(Number.isSafeInteger(options.size) && options.size >= 1, 'a pool has a worker');
     this.options = { ...DEFAULTS, ...options };
     this.size = options.size;
+    this.startsOnDemand = options.startsOnDemand ?? false;
     this.assigned = Array.from({ length: options.size }, () => []);
     this.unstarted = new Set(this.assigned.map((_, index) => index + 1));
     this.resources =
@@ -290,7 +294,9 @@ export class HostedWorkerPool implements WorkerPool {
     const ended = new Promise<void>((resolve) => {
       this.shutdownEnded = resolve;
     });
-    const options = { seed, graceMs, workers: this.size, ready: new Set(this.idle) };
+    // Until a worker has been ready, none has a command, and none needs to be stopped.
+    const workers = this.startsOnDemand && this.unstarted.size === this.size ? 0 : this.size;
+    const options = { seed, graceMs, workers, ready: new Set(this.idle) };
     this.perform(beginShutdown(options, startedAt));
     if (this.dead || this.host === null) this.feed({ kind: 'gone' });
     this.outbox?.flush();
