@@ -4,6 +4,7 @@
  * Guarantee: whatever bytes the user's words hold, each reaches the master unchanged, and none begins
  * a line. The script has no control character but the newline, because sbatch refuses some.
  */
+import { SIZE_POOL_IN_SHELL } from '../process/thread-pool.ts';
 import { bytesOfText, hasRawBytes } from '../words/bytes.ts';
 import { printable, shellWords } from '../words/words.ts';
 import type { BatchSystem } from './batch-system.ts';
@@ -50,6 +51,7 @@ export const batchScript = (parts: ScriptParts): string => {
 ${logs === null ? '' : `exec >>${quoted(logs)}/"${id}.log" 2>&1\n`}cd ${quoted(parts.directory)} || exit 69
 ${system.script.preamble ?? ''}program=(${line(program)})
 [ -x "\${program[0]}" ] && [ -r "\${program[1]}" ] || program=(flockstep)
+${SIZE_POOL_IN_SHELL}
 
 ${master.join(' \\\n  ')} </dev/null &
 master=$!

@@ -18,6 +18,8 @@ import { forEachLine } from '../words/lines.ts';
 import type { LockOption } from '../records/lock-kinds.ts';
 import { onProgramExit, relayStopSignals } from './program-exit.ts';
 import { packageFile } from '../process/package-files.ts';
+import { exactEnvironment } from '../process/raw-bytes.ts';
+import { poolVariables } from '../process/thread-pool.ts';
 import { toArguments, type JobFlags, type JobSpec } from '../options/job-spec.ts';
 
 /** The options of `join`. They are those of `flockstep agent`, with times in milliseconds. */
@@ -141,6 +143,7 @@ class ProcessChannel implements AgentChannel {
     this.child = Child.node([packageFile('main'), 'agent', ...toArguments(spec)], {
       // A process group of its own: a terminal's INT is for this program, whose end is the agent's.
       detached: true,
+      env: { ...exactEnvironment(), ...poolVariables() },
       stdio: 'pipe',
       stderrCharactersMax: STDERR_CHARACTERS_MAX,
     });

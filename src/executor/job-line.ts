@@ -10,6 +10,7 @@ import { JOB_FLAGS, type FlagValues } from '../options/flags.ts';
 import { readSpec, type Parsed } from '../options/parse.ts';
 import { COMMANDS } from '../options/table.ts';
 import { selfWords } from '../process/spawn-self.ts';
+import { SIZE_POOL_IN_SHELL } from '../process/thread-pool.ts';
 import { HOST_FAILED } from './outcomes.ts';
 import { fromArguments } from '../options/arguments.ts';
 import { flagArguments, pickFlags, type JobFlags, type JobSpec } from '../options/job-spec.ts';
@@ -81,6 +82,7 @@ export class JobLine {
     const lines = [
       '# Lets this host work on the calls of this job: sh join.sh [--workers N]',
       `cd ${shellWords([workingDirectory()])} || exit`,
+      SIZE_POOL_IN_SHELL,
       `exec ${master} "$@" ${shellWords(['--', ...this.spec.operands])}\n`,
     ];
     return writeJobFile(join(this.output, 'join.sh'), lines.join('\n'));

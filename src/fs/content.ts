@@ -5,19 +5,20 @@
  * regular file; the file may have changed since. A directory, FIFO, device or socket is refused
  * without blocking.
  */
-import { constants, fstatSync, read, readSync, type BigIntStats } from 'node:fs';
+import { constants, readSync, type BigIntStats } from 'node:fs';
 import { createHash } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { promisify } from 'node:util';
 import { errnoOf, storeError } from '../records/errors.ts';
 import type { ContentFacts, ContentRefusal } from '../ports/output-files.ts';
 import { contentDigest } from '../records/content.ts';
 import { OWN_NAME_TIMEOUT_MS } from '../records/limits.ts';
 import { createOwnFile, fsyncDescriptor, unlinkQuietly } from './durable.ts';
+import { callsFor, pooledCalls, type FileCalls } from './file-calls.ts';
 import { directoryOf } from './file-names.ts';
 import { fileStatusOf, type FileStatus } from './file-stamp.ts';
+import { callsForInput, pooledInputCalls } from './input-calls.ts';
 import { withSyncSlot } from './sync-slots.ts';
-import { closeQuietly, isAbsent, openFresh, refreshNames } from './read.ts';
+import { closeQuietly, closeWith, isAbsent, openFresh, openWith } from './read.ts';
 import { retryBriefly } from '../ports/retry-policy.ts';
 import { isMomentary } from '../records/file-failure.ts';
 import { closeAsync, writeAllAsync } from './descriptors.ts';
@@ -29,11 +30,12 @@ import { closeAsync, writeAllAsync } from './descriptors.ts';
 export const retryInputRead = <T>(step: () => Promise<T>): Promise<T> =>
   retryBriefly(step, sleep, (error) => isMomentary(errnoOf(error) ?? ''));
 
-const readAsync = promisify(read);
-
 export interface ContentOptions {
   readonly maxBytes: number;
-  /** Whether a symbolic link in the last component is followed. Default false. */
+  /**
+   * Whether a symbolic link in the last component is followed. Default false. Such a file may lie
+   * anywhere, so it gets the calls of input-calls.ts.
+   */
   readonly follow?: boolean;
   /** Ends a long read early. The file is then refused as unreadable. */
   readonly signal?: AbortSignal | undefined;
@@ -41,6 +43,13 @@ export interface ContentOptions {
   readonly onRead?: (bytes: number) => void;
   /** Receives the status of the open file before it is read, or refused as too large. */
   readonly onStatus?: ((status: BigIntStats) => void) | undefined;
+  /** Also syncs the file, through the same descriptor. A failed sync is thrown. */
+  readonly syncs?: boolean;
+}
+
+interface OpenFile {
+  readonly calls: FileCalls;
+  readonly descriptor: number;
 }
 
 /** Up to this size, one synchronous read is faster than a trip through the thread pool. */
@@ -50,6 +59,13 @@ const quickBuffer = Buffer.allocUnsafeSlow(QUICK_BYTES);
 
 const flagsOf = (options: ContentOptions): number =>
   constants.O_RDONLY | constants.O_NONBLOCK | (options.follow === true ? 0 : constants.O_NOFOLLOW);
+
+const openFile = async (path: string | Buffer, options: ContentOptions): Promise<OpenFile> => {
+  const calls = options.follow === true ? await callsForInput(path) : callsFor(path);
+  return { calls, descriptor: await openWith(calls, path, flagsOf(options)) };
+};
+
+const closeFile = ({ calls, descriptor }: OpenFile): Promise<void> => closeWith(calls, descriptor);
 
 const refusalOf = (error: unknown): ContentRefusal => {
   const errno = errnoOf(error) ?? 'unknown';
@@ -70,23 +86,35 @@ const tooLarge = (maxBytes: number): ContentRefusal => ({
 const withInput = <T>(
   path: string | Buffer,
   options: ContentOptions,
-  use: (descriptor: number) => Promise<T>,
+  use: (file: OpenFile) => Promise<T>,
 ): Promise<T | ContentRefusal> =>
   retryInputRead(async () => {
-    const descriptor = openFresh(path, flagsOf(options));
+    const file = await openFile(path, options);
     try {
-      return await use(descriptor);
+      return await use(file);
     } finally {
-      closeQuietly(descriptor);
+      await closeFile(file);
     }
   }).catch(refusalOf);
 
 /** Returns the digest and size of a file, or the reason why it cannot be read. */
-export const hashFile = (
+export const hashFile = async (
   path: string | Buffer,
   options: ContentOptions,
-): Promise<ContentFacts | ContentRefusal> =>
-  withInput(path, options, (descriptor) => readThrough(descriptor, options, null));
+): Promise<ContentFacts | ContentRefusal> => {
+  let synced: Promise<void> | undefined;
+  const found = await withInput(path, options, async (file) => {
+    const facts = await readThrough(file, options, null);
+    if (options.syncs === true && facts.kind === 'content') {
+      synced = withSyncSlot(() => fsyncDescriptor(file.descriptor, String(path)));
+      // A failed sync must not be retried, because the second one would succeed without writing.
+      await synced.catch(() => undefined);
+    }
+    return facts;
+  });
+  await synced;
+  return found;
+};
 
 /**
  * Like `hashFile`, for many files on a local disk that are known to be regular. Returns null if the
@@ -117,8 +145,8 @@ export const fileStatus = (
   path: string | Buffer,
   options: ContentOptions,
 ): Promise<FileStatus | ContentRefusal> =>
-  withInput(path, options, async (descriptor): Promise<FileStatus | ContentRefusal> => {
-    const status = fstatSync(descriptor, { bigint: true });
+  withInput(path, options, async (file): Promise<FileStatus | ContentRefusal> => {
+    const status = await file.calls.fstat(file.descriptor);
     if (!status.isFile()) return { kind: 'not-a-file', text: 'is not a regular file' };
     if (status.size > options.maxBytes) return tooLarge(options.maxBytes);
     return fileStatusOf(status);
@@ -127,35 +155,39 @@ export const fileStatus = (
 type Sink = (bytes: Uint8Array) => Promise<void>;
 
 const readThrough = async (
-  descriptor: number,
-  { maxBytes, signal, onRead, onStatus }: ContentOptions,
+  { calls, descriptor }: OpenFile,
+  { maxBytes, follow, signal, onRead, onStatus }: ContentOptions,
   sink: Sink | null,
 ): Promise<ContentFacts | ContentRefusal> => {
-  const status = fstatSync(descriptor, { bigint: true });
+  const status = await calls.fstat(descriptor);
   if (!status.isFile()) return { kind: 'not-a-file', text: 'is not a regular file' };
   onStatus?.(status);
   if (status.size > maxBytes) return tooLarge(maxBytes);
-  let bytes = 0;
+  let start = Buffer.alloc(0);
   if (sink === null && status.size < QUICK_BYTES) {
     // The file is smaller than the buffer, so a short read proves its end.
-    bytes = readSync(descriptor, quickBuffer, 0, QUICK_BYTES, 0);
-    if (bytes < QUICK_BYTES)
+    const buffer = Buffer.allocUnsafe(Number(status.size) + 1);
+    start = buffer.subarray(0, await calls.read(descriptor, buffer, 0));
+    if (start.length < buffer.length)
       return {
         kind: 'content',
-        sha256: contentDigest(quickBuffer.subarray(0, bytes)),
-        bytes,
+        sha256: contentDigest(start),
+        bytes: start.length,
         links: Number(status.nlink),
       };
   }
-  const hash = createHash('sha256').update(quickBuffer.subarray(0, bytes));
+  let bytes = start.length;
+  if (bytes > maxBytes) return tooLarge(maxBytes);
+  const hash = createHash('sha256').update(start);
+  const { read } = follow === true ? pooledInputCalls : pooledCalls;
   // The thread pool reads into one buffer while this thread hashes the other.
   let [chunk, other] = [Buffer.allocUnsafe(CHUNK_BYTES), Buffer.allocUnsafe(CHUNK_BYTES)];
   let unhashed = other.subarray(0, 0);
   for (;;) {
     signal?.throwIfAborted();
-    const reading = readAsync(descriptor, chunk, 0, CHUNK_BYTES, bytes);
+    const reading = read(descriptor, chunk, bytes);
     hash.update(unhashed);
-    const { bytesRead } = await reading;
+    const bytesRead = await reading;
     if (bytesRead === 0) break;
     bytes += bytesRead;
     // The file may grow while it is read.
@@ -178,23 +210,23 @@ export const copyFileDurable = async (
   target: string,
   options: ContentOptions,
 ): Promise<ContentFacts | ContentRefusal> => {
-  let reader: number;
+  let reader: OpenFile;
   try {
-    reader = openFresh(source, flagsOf(options));
+    reader = await openFile(source, options);
   } catch (error) {
     return refusalOf(error);
   }
   try {
     return await copyFrom(reader, target, options);
   } finally {
-    closeQuietly(reader);
+    await closeFile(reader);
   }
 };
 
 class SinkError extends Error {}
 
 const copyFrom = async (
-  reader: number,
+  reader: OpenFile,
   target: string,
   options: ContentOptions,
 ): Promise<ContentFacts | ContentRefusal> => {
@@ -227,16 +259,16 @@ const copyFrom = async (
 
 /** Syncs the data of a file that another process wrote. Does not follow a symbolic link. */
 export const fsyncFile = async (path: string | Buffer): Promise<void> => {
-  let descriptor: number;
+  let file: OpenFile;
   try {
-    descriptor = openFresh(path, flagsOf({ maxBytes: 0 }));
+    file = await openFile(path, { maxBytes: 0 });
   } catch (error) {
     throw storeError('open', String(path), error);
   }
   try {
-    await fsyncDescriptor(descriptor, String(path));
+    await fsyncDescriptor(file.descriptor, String(path));
   } finally {
-    closeQuietly(descriptor);
+    await closeFile(file);
   }
 };
 
@@ -257,6 +289,9 @@ export const hashKnownFile = async (
     if (found.kind !== 'absent' && found.kind !== 'unreadable') return found;
     if (performance.now() >= deadline) return found;
     await sleep(pollMs);
-    refreshNames(directoryOf(path));
+    // The next attempt reports any error.
+    await callsFor(path)
+      .readdir(directoryOf(path))
+      .catch(() => undefined);
   }
 };

@@ -6,8 +6,10 @@
  * directory.
  */
 import { opendirSync, type Dirent } from 'node:fs';
+import { readdir } from 'node:fs/promises';
 import { errnoOf } from '../records/errors.ts';
 import { retryInputRead } from './content.ts';
+import { callsFor } from './file-calls.ts';
 
 export interface Listed {
   readonly bytes: Buffer;
@@ -66,7 +68,25 @@ const readEntries = async (path: string | Buffer, batchSize: number): Promise<Li
   }
 };
 
+/** Like `readEntries`, in one trip through the thread pool. */
+const readInPool = async (path: string | Buffer): Promise<Listed[] | null> => {
+  const options = { encoding: 'buffer' as BufferEncoding, withFileTypes: true } as const;
+  const entries = await readdir(path, options).catch((error: unknown) => {
+    if (!isVanishedEntry(error)) throw error;
+    return null;
+  });
+  if (entries === null) return null;
+  const listed = new Map<string, Listed>();
+  for (const [count, entry] of entries.entries()) {
+    const bytes = entry.name as unknown as Buffer;
+    listed.set(bytes.toString('latin1'), { bytes, entry });
+    if ((count + 1) % ENTRIES_PER_TURN === 0) await yieldToEventLoop();
+  }
+  return [...listed.values()];
+};
+
 export const listEntries = (path: string | Buffer): Promise<Listed[]> =>
-  retryInputRead(
-    async () => (await readEntries(path, BATCH_NAMES)) ?? (await readEntries(path, 1)) ?? [],
-  );
+  retryInputRead(async () => {
+    const whole = callsFor(path).isQuick ? readEntries(path, BATCH_NAMES) : readInPool(path);
+    return (await whole) ?? (await readEntries(path, 1)) ?? [];
+  });

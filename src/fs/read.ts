@@ -226,33 +226,12 @@ export const readRegularFile = (
 ): Uint8Array | null =>
   withOpenFile(path, (descriptor) => readToEnd(descriptor, path, maxBytes, known));
 
-const readWith = async (
+/** Like `withOpenFile`, by calls that run in the thread pool. */
+const withPooledFile = async (
   calls: FileCalls,
-  descriptor: number,
   path: string,
-  maxBytes: number,
-): Promise<Uint8Array> => {
-  const status = await calls.fstat(descriptor);
-  if (!status.isFile()) throw notRegular(path);
-  if (status.size > maxBytes) throw tooLarge(path, maxBytes);
-  // The byte of room beyond the size shows whether the file has grown.
-  let target = Buffer.allocUnsafe(Number(status.size) + 1);
-  for (let filled = 0; ;) {
-    const count = await calls.read(descriptor, target.subarray(filled), filled);
-    filled += count;
-    if (filled > maxBytes) throw tooLarge(path, maxBytes);
-    if (filled === target.length) target = Buffer.concat([target], 2 * filled + scratch.length);
-    else if (count === 0 || filled === Number(status.size)) return target.subarray(0, filled);
-  }
-};
-
-/** Like `readRegularFile`, but in the thread pool where the medium is not quick. */
-export const readWholeFile = async (
-  path: string,
-  maxBytes: number,
-  calls: FileCalls = callsFor(path),
+  read: (descriptor: number, size: number) => Promise<Uint8Array>,
 ): Promise<Uint8Array | null> => {
-  if (calls.isQuick) return readRegularFile(path, maxBytes);
   let descriptor: number;
   try {
     descriptor = await calls.open(path, READ_FLAGS).catch((error: unknown) => {
@@ -264,7 +243,9 @@ export const readWholeFile = async (
     throw openError('open', path, error);
   }
   try {
-    const bytes = await readWith(calls, descriptor, path, maxBytes);
+    const status = await calls.fstat(descriptor);
+    if (!status.isFile()) throw notRegular(path);
+    const bytes = await read(descriptor, Number(status.size));
     readingProgress.listener?.onRead(path, bytes.length);
     return bytes;
   } catch (error) {
@@ -273,6 +254,47 @@ export const readWholeFile = async (
   } finally {
     await closeWith(calls, descriptor);
   }
+};
+
+/** Like `readRegularFile`, but in the thread pool where the medium is not quick. */
+export const readWholeFile = async (
+  path: string,
+  maxBytes: number,
+  calls: FileCalls = callsFor(path),
+): Promise<Uint8Array | null> => {
+  if (calls.isQuick) return readRegularFile(path, maxBytes);
+  return withPooledFile(calls, path, async (descriptor, size) => {
+    if (size > maxBytes) throw tooLarge(path, maxBytes);
+    // The byte of room beyond the size shows whether the file has grown.
+    let target = Buffer.allocUnsafe(size + 1);
+    for (let filled = 0; ;) {
+      const count = await calls.read(descriptor, target.subarray(filled), filled);
+      filled += count;
+      if (filled > maxBytes) throw tooLarge(path, maxBytes);
+      if (filled === target.length) target = Buffer.concat([target], 2 * filled + scratch.length);
+      else if (count === 0 || filled === size) return target.subarray(0, filled);
+    }
+  });
+};
+
+/** Like `readFilePart`, but in the thread pool where the medium is not quick. */
+export const readFilePartWith = async (
+  calls: FileCalls,
+  path: string,
+  offset: number,
+  length: number,
+): Promise<Uint8Array | null> => {
+  if (calls.isQuick) return readFilePart(path, offset, length);
+  return withPooledFile(calls, path, async (descriptor, size) => {
+    const bytes = Buffer.allocUnsafe(Math.max(0, Math.min(length, size - offset)));
+    let filled = 0;
+    while (filled < bytes.length) {
+      const count = await calls.read(descriptor, bytes.subarray(filled), offset + filled);
+      if (count === 0) break;
+      filled += count;
+    }
+    return bytes.subarray(0, filled);
+  });
 };
 
 /** These errnos mean that the name exists but cannot be read as a file by this user. */

@@ -1,7 +1,10 @@
 /**
  * The shell code that starts Node. A shell comes first because only a shell can still see that
- * nohup has set HUP to be ignored; Node resets that when it starts.
+ * nohup has set HUP to be ignored; Node resets that when it starts. It also sizes the thread pool.
  */
+import { SIZE_POOL_IN_SHELL } from '../process/thread-pool.ts';
+
+const SIZE_POOL = `case \${1-} in run|explore|master|agent|executor) ${SIZE_POOL_IN_SHELL};; esac`;
 
 /** HUP is bit 0 of SigIgn. */
 const DETECT_NOHUP = `grep -qs '^SigIgn:.*[13579bdf]$' /proc/$$/status 2>/dev/null && export FLOCKSTEP_NOHUP=$$`;
@@ -16,7 +19,7 @@ const execute = (command: string): string =>
   `eval "exec /usr/bin/env -- ${DROPPED_VARIABLES}" '${command}'`;
 
 /** Makes main.js a shell script too. To Node, the second line is a comment. */
-export const COMMAND_HEADER = `#!/bin/sh\n//bin/sh -c :; ${DETECT_NOHUP}; ${execute('node "$0" "$@"')}\n`;
+export const COMMAND_HEADER = `#!/bin/sh\n//bin/sh -c :; ${DETECT_NOHUP}; ${SIZE_POOL}; ${execute('node "$0" "$@"')}\n`;
 
 /**
  * `bin/flockstep` of the standalone archive; `node` and `main` are paths below the archive's folder,
@@ -31,6 +34,7 @@ export const standaloneLauncher = (node: string, main: string): string =>
     'flockstep_root=${flockstep_root%/*/*}',
     `flockstep_node=${node.startsWith('/') ? '' : '$flockstep_root/'}'${node.replaceAll("'", "'\\''")}'`,
     DETECT_NOHUP,
+    SIZE_POOL,
     execute(`/usr/bin/nice -n 0 "$flockstep_node" "$flockstep_root/${main}" "$@"`),
     '',
   ].join('\n');

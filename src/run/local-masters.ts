@@ -13,6 +13,8 @@ import { filesOf } from '../inputs/values/load.ts';
 import { isReport, type Report } from '../records/generated/report.ts';
 import { isTold, type Told } from '../records/generated/told.ts';
 import { spawnSelf } from '../process/spawn-self.ts';
+import { exactEnvironment } from '../process/raw-bytes.ts';
+import { poolVariables } from '../process/thread-pool.ts';
 import { printable } from '../words/words.ts';
 import { STOPPED_EARLY } from '../members/events.ts';
 import { CLEAR_LINE, type ProgressMode } from '../text/progress.ts';
@@ -127,7 +129,12 @@ class LocalMaster {
 
   constructor(
     rank: number,
-    { words, input, live }: { words: string[]; input: readonly Descriptor[]; live: boolean },
+    {
+      words,
+      env,
+      input,
+      live,
+    }: { words: string[]; env: NodeJS.ProcessEnv; input: readonly Descriptor[]; live: boolean },
     listeners: Listeners,
   ) {
     this.rank = rank;
@@ -135,6 +142,7 @@ class LocalMaster {
     this.#child = spawnSelf(words, {
       // A separate process group, so that the terminal's signals arrive only through this process.
       detached: true,
+      env,
       stdio: [input[0] ?? 'ignore', 'pipe', 'pipe', ...input.slice(3)],
       pipeWaitMs: () => STREAM_GRACE_MS,
     });
@@ -197,13 +205,16 @@ export const runLocalMasters = async (
   listeners: Listeners,
 ): Promise<LocalRun> => {
   const masters: LocalMaster[] = [];
+  const env = { ...exactEnvironment(), ...poolVariables(settings.localMasters) };
   const remove = forwardSignals(masters);
   const endSuspensions = aroundSuspension(() => masters.forEach((master) => master.suspend()));
   try {
     for (let rank = 0; rank < settings.localMasters; rank += 1) {
       const words = masterArguments(settings, { rank, parent: process.pid, progress });
       const input = inputDescriptors(settings, rank);
-      masters.push(new LocalMaster(rank, { words, input, live: progress === 'live' }, listeners));
+      masters.push(
+        new LocalMaster(rank, { words, env, input, live: progress === 'live' }, listeners),
+      );
     }
     const ends = await Promise.all(
       masters.map(async (master) => {

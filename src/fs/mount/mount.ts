@@ -111,6 +111,21 @@ const LOCAL_TYPES: ReadonlySet<string> = new Set(
 export const keepsOwnTime = (directory: string): boolean =>
   LOCAL_TYPES.has(mountOf(directory).type);
 
+const MOUNTS_KEPT_MS = 10_000;
+let kept = { entries: [] as MountEntry[], atMs: -Infinity };
+
+/** Like `keepsOwnTime`, for a path without links. It makes no call on that path, which could wait. */
+export const isOnLocalMount = (realPath: string): boolean => {
+  if (performance.now() - kept.atMs > MOUNTS_KEPT_MS)
+    try {
+      const entries = parseMountInfo(readFileSync('/proc/self/mountinfo', 'utf8'));
+      kept = { entries, atMs: performance.now() };
+    } catch {
+      return false;
+    }
+  return LOCAL_TYPES.has(deepestMount(kept.entries, realPath)?.type ?? '');
+};
+
 /** An NFS server sets the file times. On most other shared file systems, each writer's clock does. */
 export const hasServerTime = (directory: string): boolean =>
   /^nfs4?$/.test(mountOf(directory).type);

@@ -1,0 +1,69 @@
+/**
+ * The calls for a user's file. It may lie on any medium, wherever the job's directory is, and tiered
+ * storage may take minutes to recall it. Such calls get at most half of the thread pool, so that the
+ * ledger, the registers and the results always find a thread.
+ */
+import type { BigIntStats } from 'node:fs';
+import { realpath } from 'node:fs/promises';
+import { poolThreads } from '../process/thread-pool.ts';
+import { blockingCalls, pooledCalls, type FileCalls } from './file-calls.ts';
+import { directoryOf } from './file-names.ts';
+import { isOnLocalMount } from './mount/mount.ts';
+import { limitTo } from './sync-slots.ts';
+
+type Path = string | Buffer;
+
+export const INPUT_THREADS = Math.max(1, Math.floor(poolThreads / 2));
+
+const withThread = limitTo(INPUT_THREADS);
+
+export const pooledInputCalls: FileCalls = {
+  ...pooledCalls,
+  open: (...given) => withThread(() => pooledCalls.open(...given)),
+  read: (...given) => withThread(() => pooledCalls.read(...given)),
+  fstat: (descriptor) => withThread(() => pooledCalls.fstat(descriptor)),
+  stat: (path) => withThread(() => pooledCalls.stat(path)),
+  lstat: (path) => withThread(() => pooledCalls.lstat(path)),
+  readlink: (path) => withThread(() => pooledCalls.readlink(path)),
+};
+
+const DIRECTORIES_REMEMBERED = 4096;
+const localDirectories = new Map<string, Promise<boolean>>();
+
+const isInLocalDirectory = (path: Path): Promise<boolean> => {
+  const directory = directoryOf(path);
+  const text = String(directory);
+  const key = text.startsWith('/') ? text : `${process.cwd()}/${text}`;
+  let isLocal = localDirectories.get(key);
+  if (isLocal === undefined) {
+    if (localDirectories.size >= DIRECTORIES_REMEMBERED) localDirectories.clear();
+    isLocal = withThread(() => realpath(directory)).then(isOnLocalMount, () => false);
+    localDirectories.set(key, isLocal);
+  }
+  return isLocal;
+};
+
+/** The status if a blocking call can tell it, which is null for an absent name. Otherwise undefined. */
+const localStatus = async (path: Path): Promise<BigIntStats | null | undefined> => {
+  if (!(await isInLocalDirectory(path))) return undefined;
+  const status = await blockingCalls.lstat(path).catch(() => undefined);
+  return status?.isSymbolicLink() === true ? undefined : status;
+};
+
+/** Blocking calls only for a file whose data is on a local disk. A released file has no blocks. */
+export const callsForInput = async (path: Path): Promise<FileCalls> => {
+  const status = await localStatus(path);
+  if (status === undefined) return pooledInputCalls;
+  const mayBeReleased = status?.isFile() === true && status.size > 0n && status.blocks === 0n;
+  return mayBeReleased ? pooledInputCalls : blockingCalls;
+};
+
+/** stat(2) of a user's file. Null for ENOENT. */
+export const statInput = async (path: Path): Promise<BigIntStats | null> => {
+  const status = await localStatus(path);
+  return status === undefined ? pooledInputCalls.stat(path) : status;
+};
+
+/** lstat(2) of a user's file. Null for ENOENT. */
+export const lstatInput = async (path: Path): Promise<BigIntStats | null> =>
+  ((await isInLocalDirectory(path)) ? blockingCalls : pooledInputCalls).lstat(path);
