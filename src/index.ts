@@ -70,6 +70,7 @@ export type {
   CallOptions,
   CallOutboxControl,
   CallResult,
+  CallCounters,
   Calls,
   CallsControl,
   ResumedCallTold,
@@ -79,6 +80,7 @@ export type {
 } from './calls/index.ts';
 export type { MasterEvent, MasterOutcome, QuiescenceProof, RunSummary } from './members/events.ts';
 export type { Settlement } from './ports/workers.ts';
+export type { MasterCounters, RenewalCounters } from './master/counters.ts';
 export type { MasterPorts } from './ports/master.ts';
 export { qualificationOf, qualificationText, type Qualification } from './text/qualification.ts';
 export { reportOf, type Report } from './job/report-record.ts';

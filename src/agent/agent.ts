@@ -18,7 +18,7 @@ import { Lifetime } from '../ports/lifetime.ts';
 import type { MemberHooks } from '../master/member-link.ts';
 import type { MasterControl } from '../master/membership.ts';
 import type { MasterEvent, MasterOutcome } from '../members/events.ts';
-import { messageOfEvent } from './events.ts';
+import { failedRenewalOf, messageOfEvent } from './events.ts';
 import { Group, type GroupOperation } from './group/group.ts';
 import { Served } from './group/served.ts';
 import { OpenMaps } from './map/open-maps.ts';
@@ -391,7 +391,8 @@ export class Agent {
     const exitCode = this.failed ? 2 : outcome.exitCode;
     const report = this.world.reportOf?.(outcome) ?? null;
     const boundedError = error === null ? null : { ...error, message: boundedText(error.message) };
-    this.world.send({ type: 'ended', exitCode, error: boundedError, report } as AgentMessage);
+    const ended = { type: 'ended', exitCode, error: boundedError, report };
+    this.world.send({ ...ended, ...failedRenewalOf(outcome) } as AgentMessage);
     this.ending.resolve(exitCode);
   }
 

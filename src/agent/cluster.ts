@@ -48,6 +48,13 @@ export interface MemberOptions<P = Procedures> {
 export interface ClusterEnd {
   readonly exitCode: number;
   readonly error: { readonly code: string; readonly message: string } | null;
+  /** Present if the last proof of the lock has failed. The counts are those of the last view. */
+  readonly failedRenewal?: {
+    readonly generation: string;
+    readonly attempts: number;
+    readonly successes: number;
+    readonly failures: number;
+  };
 }
 
 /** An input for `Cluster.publish`: its content or the path of a file, and optionally a name. */
@@ -482,12 +489,14 @@ export class Cluster<P = any> {
     void item.release().catch(() => undefined);
   }
 
-  private finish({ exitCode, error }: AgentMessageOf<'ended'>): void {
-    this.end = { exitCode, error };
+  private finish({ exitCode, error, failedRenewal }: AgentMessageOf<'ended'>): void {
+    const details = failedRenewal === undefined ? {} : { failedRenewal };
+    this.end = { exitCode, error, ...details };
     this.opened.reject(
       new FlockstepError(
         knownCode(error?.code ?? 'E_INTERRUPTED'),
         error?.message ?? 'it has ended',
+        { details },
       ),
     );
     for (const { resolve, reject } of this.claimants.splice(0))
@@ -504,9 +513,10 @@ export class Cluster<P = any> {
    */
   private async claimAfterEnd(): Promise<null> {
     if (this.failure !== null) throw this.failure;
-    const { error = null } = this.end ?? {};
+    const { error = null, failedRenewal } = this.end ?? {};
     if (error === null || error.code === 'E_INTERRUPTED') return null;
-    throw new FlockstepError(knownCode(error.code), error.message);
+    const details = failedRenewal === undefined ? {} : { failedRenewal };
+    throw new FlockstepError(knownCode(error.code), error.message, { details });
   }
 
   /** The agent releases the items that a leaving program has not ended. */

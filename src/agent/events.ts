@@ -2,7 +2,7 @@
 import { boundedText } from '../records/errors.ts';
 import { assertNever } from '../records/assert.ts';
 import type { CallResult } from '../calls/index.ts';
-import type { MasterEvent } from '../members/events.ts';
+import type { MasterEvent, MasterOutcome } from '../members/events.ts';
 import type { AgentMessage, AgentMessageOf } from './messages.ts';
 
 export const answerOf = (id: number, result: CallResult): AgentMessageOf<'answer'> => {
@@ -24,6 +24,16 @@ export const answerOf = (id: number, result: CallResult): AgentMessageOf<'answer
     text: boundedText(result.text),
     result: value,
   } as AgentMessageOf<'answer'>;
+};
+
+/** The field of `ended` for a master whose last proof of the lock has failed. */
+export const failedRenewalOf = ({
+  summary,
+}: MasterOutcome): Pick<AgentMessageOf<'ended'>, 'failedRenewal'> => {
+  const renewals = summary?.renewals ?? null;
+  if (renewals === null || renewals.failures === 0) return {};
+  const { generation, attempts, successes, failures } = renewals;
+  return { failedRenewal: { generation, attempts, successes, failures } };
 };
 
 const notice = (kind: AgentMessageOf<'notice'>['kind'], text: string): AgentMessage => ({

@@ -77,6 +77,8 @@ export interface JoinOptions<P = Procedures> extends MemberOptions<P> {
   readonly shutdownGraceMs?: number;
   /** A file with a secret that authenticates the members' calls and messages. */
   readonly clusterKey?: string;
+  /** A file that is kept up to date with this member's metrics, in the format of Prometheus. */
+  readonly metrics?: string;
 }
 
 /** This much of the agent's standard error is kept, as the cause if it exits without a message. */
@@ -127,6 +129,7 @@ const specOf = (options: JoinOptions<unknown>): JobSpec => {
     lock: options.lock,
     'shutdown-grace': seconds(options.shutdownGraceMs),
     'cluster-key': options.clusterKey,
+    metrics: options.metrics,
     input: options.input,
     join: options.join ?? (options.size === undefined && !isPlacedByLauncher(options)),
     'fail-fast': options.failFast === true,

@@ -25,3 +25,4 @@ export {
   CallService,
   type ResumedCallTold,
 } from './service.ts';
+export { type CallCounters, CallTally } from './tally.ts';

@@ -26,7 +26,7 @@ const DRAIN_MS = 500;
 
 export type MemberCallContext = Pick<
   CallServiceContext,
-  'epoch' | 'incarnation' | 'host' | 'own' | 'ports' | 'mayAct'
+  'epoch' | 'incarnation' | 'host' | 'own' | 'ports' | 'mayAct' | 'tally'
 >;
 
 export interface MemberCalls {
@@ -138,13 +138,14 @@ export class MemberCallService implements MemberCalls {
       principal: { flavor: CREDENTIAL.NAMED, id: endpoint, groups: [] },
       machine: host,
       key: ports.clusterKey,
+      onResent: this.context.tally.onResent,
     });
     this.requesters.set(peer, requester);
     return requester;
   }
 
   private async reply(): Promise<void> {
-    const { epoch, incarnation, ports, mayAct } = this.context;
+    const { epoch, incarnation, ports, mayAct, tally } = this.context;
     const { clock, random, log, clusterKey } = ports;
     const replier = new Replier({
       epoch,
@@ -160,8 +161,9 @@ export class MemberCallService implements MemberCalls {
       isPaused: () => !mayAct(),
       isAlive: (endpoint) => this.members.has(endpoint),
       settings: { drainMs: DRAIN_MS },
+      onReplayed: tally.onReplayed,
     });
     await replier.start();
-    await replier.run(this.stopping.signal);
+    await tally.run(replier, this.stopping.signal);
   }
 }

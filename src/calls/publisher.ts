@@ -115,10 +115,12 @@ export class Publisher {
     });
   }
 
-  /** Posts a reply again, in case its file was lost. */
-  repeat(to: string, name: string): void {
+  /** Posts a reply again, in case its file was lost. False if none has been posted. */
+  repeat(to: string, name: string): boolean {
     const item = this.find('reply', to, name);
-    if (item?.isPosted === true) void this.run(item, () => this.post(item));
+    if (item?.isPosted !== true) return false;
+    void this.run(item, () => this.post(item));
+    return true;
   }
 
   /** Withdraws the answers to a call that is no longer announced. */

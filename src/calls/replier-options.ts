@@ -72,6 +72,8 @@ export interface ReplierContext {
   /** Whether a requester is known to be alive, so that its lease does not expire. Default: none is. */
   readonly isAlive?: (endpoint: string) => boolean;
   readonly settings?: Partial<ReplierSettings>;
+  /** Called when a call that is repeated, or still announced, gets its slot's reply again. */
+  readonly onReplayed?: () => void;
   readonly onPoint?: (point: ReplierPoint) => void;
 }
 

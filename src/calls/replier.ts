@@ -85,7 +85,9 @@ export class Replier {
       growMs: this.settings.growMs,
       gone: (from, name) => this.publisher.withdraw(from, name),
       isHeld: (from, name) => this.publisher.has(from, 'reply', name),
-      repeat: (from, name) => this.publisher.repeat(from, name),
+      repeat: (from, name) => {
+        if (this.publisher.repeat(from, name)) context.onReplayed?.();
+      },
     });
   }
 
@@ -280,6 +282,7 @@ export class Replier {
           refusalWithdrawn(generation.state, from, name);
           return this.inbox.torn(from, name, nowMs);
         }
+        if (admission.isCached === true) this.context.onReplayed?.();
         return this.answer(generation, admission.answer, []);
       case 'execute':
         this.inbox.began(from, name, nowMs);

@@ -61,6 +61,8 @@ export interface RequesterOptions {
   readonly persistent?: boolean;
   readonly timing?: Partial<RequesterTiming>;
   readonly outbox?: RequesterOutbox | undefined;
+  /** Gets the number of calls that were just sent again. */
+  readonly onResent?: (count: number) => void;
 }
 
 export interface CallOptions {
@@ -220,6 +222,8 @@ export class Requester {
   /** Feeds one event to the state machine and carries out its effects. */
   private dispatch(event: RequesterEvent): void {
     const step = stepRequester(this.config, this.state, event, this.options.clock.now());
+    const resent = step.state.counters.repeats - this.state.counters.repeats;
+    if (resent > 0) this.options.onResent?.(resent);
     this.state = step.state;
     this.wakeAt = step.wakeAt;
     for (const effect of step.effects) this.carryOut(effect);

@@ -33,6 +33,7 @@ import { registryOf, PROCEDURE_NAME } from './procedures.ts';
 import { Replier } from './replier.ts';
 import { REPLIER_SETTINGS } from './replier-options.ts';
 import { Requester, type RequesterOutbox } from './requester.ts';
+import type { CallTally } from './tally.ts';
 import { isEndpoint } from './folders.ts';
 import { hasEnded } from '../members/rules/register.ts';
 
@@ -147,6 +148,7 @@ export interface CallServiceContext {
   };
   /** False once this master may neither start work nor publish anything. */
   readonly mayAct: () => boolean;
+  readonly tally: CallTally;
   readonly procedures: readonly Procedure[];
   readonly persistent: boolean;
   /** With null, no posted call outlives this process. */
@@ -295,6 +297,7 @@ export class CallService implements Calls {
       persistent,
       key: clusterKey,
       outbox: this.outboxOf(peer),
+      onResent: this.context.tally.onResent,
     });
     this.requesters.set(peer, requester);
     return requester;
@@ -332,7 +335,7 @@ export class CallService implements Calls {
   }
 
   private async reply(): Promise<void> {
-    const { epoch, incarnation, ports, drainMs } = this.context;
+    const { epoch, incarnation, ports, drainMs, tally } = this.context;
     const { clock, random, log, clusterKey } = ports;
     await this.mail.open();
     const replier = new Replier({
@@ -347,10 +350,11 @@ export class CallService implements Calls {
       key: clusterKey,
       procedures: [...this.procedures.values()],
       settings: { drainMs },
+      onReplayed: tally.onReplayed,
     });
     await replier.start();
     this.replier = replier;
-    await replier.run(this.stopping.signal);
+    await tally.run(replier, this.stopping.signal);
   }
 
   /** Closes the requesters of masters that have ended, because they will never answer. */

@@ -82,6 +82,7 @@ export const withTimeLimit = (
   return {
     control: {
       ...control,
+      endsAtMs: clock.now() + maxTime.ms,
       leave: anyOf(control.leave, leave),
       now: anyOf(control.now, now),
       onRan: (durationMs) => {

@@ -24,7 +24,7 @@ import { isAskedToStop } from './enter.ts';
 import { JobWork } from './job-work.ts';
 import { noFiles, type ProvedFiles } from '../proof/descriptors.ts';
 import type { FirstError } from '../members/membership.ts';
-import type { MemberCallService } from '../calls/index.ts';
+import { CallTally, type MemberCallService } from '../calls/index.ts';
 import { linkMember } from './member-link.ts';
 import type { Membership } from './membership.ts';
 import { Steering } from './steering.ts';
@@ -49,6 +49,7 @@ export class MasterLifecycle {
   readonly job: JobWork;
   readonly steering: Steering;
   readonly past = new PastMembers();
+  readonly callTally = new CallTally();
   /** Null unless this master is an agent. */
   readonly memberCalls: MemberCallService | null;
   /** Identities of the state root and lock files, which must not change between proofs. */
@@ -77,7 +78,7 @@ export class MasterLifecycle {
       isKilling: () => this.start.control.now.aborted || stopOf(this.current) === 'now',
     });
     this.steering = new Steering(start, this);
-    this.memberCalls = linkMember(start, () => this.mayAct);
+    this.memberCalls = linkMember(start, () => this.mayAct, this.callTally);
     failure.listen((cause) => this.dispatch({ kind: 'failed', cause }));
     start.own.setSilenceListener({
       holdsWork: () => holdsWork(this.current),

@@ -3,6 +3,7 @@ import {
   KeptState,
   MemberCallService,
   type ApplyEffect,
+  type CallTally,
   type MemberCalls,
   type Procedure,
 } from '../calls/index.ts';
@@ -38,12 +39,24 @@ type Start = ViewMembership & {
 };
 
 /** Null if no agent drives this master. */
-export const linkMember = (start: Start, mayAct: () => boolean): MemberCallService | null => {
+export const linkMember = (
+  start: Start,
+  mayAct: () => boolean,
+  tally: CallTally,
+): MemberCallService | null => {
   const { control, ports, view, incarnation, own, peers, inputs, options } = start;
   if (control.member === undefined) return null;
   const { epoch } = view;
   const host = inputs.identity?.host ?? '';
-  const context = { epoch, incarnation, host, own, mayAct, ports: { ...ports, ...ports.calls } };
+  const context = {
+    epoch,
+    incarnation,
+    host,
+    own,
+    mayAct,
+    tally,
+    ports: { ...ports, ...ports.calls },
+  };
   const calls = new MemberCallService(context);
   calls.enter(view, peers);
   const link: MemberLink = {

@@ -2,6 +2,7 @@
 import type { MasterOptions } from './options.ts';
 import type { MasterPorts } from '../ports/master.ts';
 import type { MemberControl, ViewMembership } from '../members/membership.ts';
+import type { MasterCounters } from './counters.ts';
 import type { CallsControl } from '../calls/index.ts';
 import type { MemberHooks } from './member-link.ts';
 import type { RequestFollower } from '../steering/follower.ts';
@@ -20,6 +21,11 @@ export interface MasterControl extends MemberControl {
    * The embedding program's procedures and call options. The built-in procedures are always served.
    */
   readonly calls?: CallsControl;
+  /**
+   * Gets a function that reads the master's counters at any time, also after its end. A master that
+   * was dropped and joins again calls this again, and its counters restart at 0.
+   */
+  readonly onCounters?: (read: () => MasterCounters) => void;
   /** @internal Connects an agent, whose calls outlive views. */
   readonly member?: MemberHooks;
   /**

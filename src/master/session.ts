@@ -15,6 +15,7 @@ import type { Frame, View } from '../records/record-kinds.ts';
 import { plural } from '../words/words.ts';
 import { endsJob } from '../members/rules/view-change.ts';
 import { describeMember, rankIn } from '../members/rules/view.ts';
+import { renewalCountersOf, type MasterCounters } from './counters.ts';
 import { timeLimitReason } from './deadline.ts';
 import { isAskedToStop } from './enter.ts';
 import { MasterLifecycle } from './lifecycle.ts';
@@ -59,6 +60,7 @@ export class Session {
     const signals = [control.drain, control.now, control.leave];
     for (const signal of signals) signal?.addEventListener('abort', onStop);
     try {
+      control.onCounters?.(() => this.counters());
       const size = view.members.length;
       const { epoch, view: number } = view;
       control.onEvent({ kind: 'joined', rank, size, view: number, epoch, resumed });
@@ -80,6 +82,14 @@ export class Session {
       await this.lifecycle.job.explorer?.close();
       for (const signal of signals) signal?.removeEventListener('abort', onStop);
     }
+  }
+
+  private counters(): MasterCounters {
+    const totals = this.viewRun.prover.renewalTotals;
+    return {
+      renewals: totals && renewalCountersOf(totals),
+      calls: this.lifecycle.callTally.counters,
+    };
   }
 
   private async endRun(): Promise<void> {
@@ -318,10 +328,7 @@ export class Session {
       campaign: explorer?.isOpen === true ? explorer.campaign : undefined,
       statistics: this.statistics,
       proof: this.proof,
-      renewals:
-        this.viewRun.prover.renewal === null
-          ? null
-          : (this.viewRun.prover.renewalTotals?.metrics ?? null),
+      renewals: this.viewRun.prover.ownTotals?.metrics ?? null,
     });
   }
 }

@@ -428,6 +428,7 @@ export class ViewRun implements ProvedView {
       peers,
       ports: { ...ports, ...ports.calls },
       mayAct: () => this.isCurrent && lifecycle.mayAct,
+      tally: lifecycle.callTally,
       procedures: [
         ...controls,
         ...steeringProcedures(membership, lifecycle),

@@ -49,7 +49,15 @@ export type MasterEvent =
       readonly elapsedMs: number;
     }
   /** Emitted once per master, with the totals of the proof's renewals. */
-  | { readonly kind: 'renewals'; readonly metrics: RenewalMetrics; readonly quarantined: number }
+  | {
+      readonly kind: 'renewals';
+      readonly metrics: RenewalMetrics;
+      readonly quarantined: number;
+      /** The master's last proof has failed. `metrics` then has its generation. */
+      readonly hasFailed: boolean;
+      /** The cause of the last failure in any view, or ''. */
+      readonly lastFailure: string;
+    }
   | { readonly kind: 'refused-input'; readonly name: string; readonly text: string }
   /** Totals of all masters, emitted once all have scanned their inputs. */
   | { readonly kind: 'imported'; readonly found: number; readonly added: number }

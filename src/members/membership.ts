@@ -38,6 +38,8 @@ export interface MemberControl {
    * requested.
    */
   readonly now: AbortSignal;
+  /** @internal When the master's time limit ends, on its clock. Absent without a limit. */
+  readonly endsAtMs?: number;
   readonly onEvent: (event: MasterEvent) => void;
   /** Called with the duration of each command. */
   readonly onRan?: (durationMs: number) => void;

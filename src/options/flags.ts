@@ -547,7 +547,6 @@ const OUTPUT = {
   metrics: flag(
     text('FILE'),
     'keep the job’s metrics in FILE, for the textfile collector of Prometheus’ node_exporter',
-    { notForAgent },
   ),
   notify: flag(
     text('CMD'),

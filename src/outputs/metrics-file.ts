@@ -15,6 +15,23 @@ const RECENT_MS = 60_000;
 /** Deadline for the final write. */
 const FINAL_WRITE_MS = 30_000;
 
+/** All masters take part in the same renewals, so their counts are not summed. */
+const mergeCounters = (all: readonly Figures[]): Pick<Figures, 'renewals' | 'calls'> => {
+  const [renewals] = all
+    .flatMap((figures) => figures.renewals ?? [])
+    .toSorted((a, b) => b.attempts - a.attempts || b.failures - a.failures);
+  const calls = all.flatMap((figures) => figures.calls ?? []);
+  const sum = (key: keyof (typeof calls)[number]): number =>
+    calls.reduce((total, each) => total + each[key], 0);
+  const sums = {
+    resent: sum('resent'),
+    replayed: sum('replayed'),
+    cachedBytes: sum('cachedBytes'),
+    cachedBytesMax: sum('cachedBytesMax'),
+  };
+  return { ...(renewals && { renewals }), ...(calls.length > 0 && { calls: sums }) };
+};
+
 /**
  * Takes the job's counts from the master that is furthest ahead, and sums the per-master counters.
  */
@@ -33,6 +50,7 @@ export const mergeFigures = (all: readonly Figures[]): Figures => {
   const campaign = all.toSorted((a, b) => judged(b) - judged(a))[0]?.campaign;
   return {
     ...latest,
+    ...mergeCounters(all),
     ...(campaign === undefined ? {} : { campaign }),
     rank: Math.min(...all.map(({ rank }) => rank)),
     workers: sum('workers'),

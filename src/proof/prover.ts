@@ -6,7 +6,7 @@
  * invalid for good.
  */
 import { invariant } from '../records/assert.ts';
-import { FlockstepError } from '../records/errors.ts';
+import { boundedText, FlockstepError } from '../records/errors.ts';
 import {
   envelopeToken,
   exchangeToken,
@@ -19,7 +19,7 @@ import type { Exchange } from '../ports/exchange.ts';
 import { layout } from '../records/layout.ts';
 import { LOCK_HOLDERS_MAX, RECORD_BYTES_MAX, VISIBILITY_DEADLINE_MS } from '../records/limits.ts';
 import { proofMs } from './rules/phases.ts';
-import { renewalTiming } from './rules/renewal.ts';
+import { failedAtFirst, renewalMetrics, renewalOf, renewalTiming } from './rules/renewal.ts';
 import { withLikelyCause, type HostFacts } from '../mounts/mount-findings.ts';
 import { failedResult, type ProofResult } from './rules/result.ts';
 import { boundedBy, describe, mustPropagate } from '../ports/containment.ts';
@@ -42,6 +42,8 @@ export interface RenewalTotals {
   readonly metrics: RenewalMetrics;
   /** Number of invalid renewal requests that were ignored [P-92]. */
   readonly quarantined: number;
+  /** The cause of the last failed generation, or ''. */
+  readonly lastFailure: string;
 }
 
 export interface ProverContext {
@@ -81,6 +83,8 @@ export class Prover {
   private readonly proved: ProvedFiles;
   private renewals: Renewal | null = null;
   private isReported = false;
+  /** True if the first proof of a later view has failed and ends the job. */
+  private hasLostFirst = false;
   private timedOut = false;
   private known: ReadonlyMap<number, HostFacts> = new Map();
   private measured: Visibility | null = null;
@@ -338,6 +342,7 @@ export class Prover {
         membership,
         timing: this.timing,
         isReliedOn,
+        endsAtMs: membership.control.endsAtMs,
         exchange: (generation, deadlineMs) =>
           this.exchange(deadlineMs - ports.clock.now(), generation),
         nonceFiles: this.nonceFiles,
@@ -403,6 +408,7 @@ export class Prover {
   /** Counts a generation that the other masters failed without this one [P-99]. */
   concede(error: FlockstepError): void {
     this.renewals?.concede(error);
+    this.hasLostFirst = this.first?.clean === false && error.code === 'E_CONTROL';
   }
 
   /**
@@ -424,11 +430,26 @@ export class Prover {
 
   /** The renewal totals of all this master's views so far; null if there was nothing to renew. */
   get renewalTotals(): RenewalTotals | null {
-    const before = this.context.before ?? null;
-    if (this.renewals === null) return before;
+    return this.ownTotals ?? this.context.before ?? null;
+  }
+
+  /** Like `renewalTotals`, but null unless this view has renewals or has failed in their place. */
+  get ownTotals(): RenewalTotals | null {
+    const { renewals, first } = this;
+    const { metrics = null, quarantined = 0, lastFailure = '' } = this.context.before ?? {};
+    if (renewals !== null)
+      return {
+        metrics: renewals.metrics(metrics),
+        quarantined: quarantined + renewals.quarantined,
+        lastFailure: boundedText(renewals.failure || lastFailure),
+      };
+    if (first === null || !this.hasLostFirst) return null;
+    const { epoch, digest } = this.context.membership.view;
+    const state = renewalOf({ epoch, view: digest, timing: this.timing, first }, 0);
     return {
-      metrics: this.renewals.metrics(before?.metrics ?? null),
-      quarantined: this.renewals.quarantined + (before?.quarantined ?? 0),
+      metrics: renewalMetrics(failedAtFirst(state, first.elapsedMs), metrics),
+      quarantined,
+      lastFailure: boundedText(first.error),
     };
   }
 
@@ -439,7 +460,8 @@ export class Prover {
     const { renewalTotals } = this;
     if (renewalTotals === null || this.isReported) return;
     this.isReported = true;
-    this.context.membership.control.onEvent({ kind: 'renewals', ...renewalTotals });
+    const hasFailed = (this.ownTotals?.metrics.failures ?? 0) > 0;
+    this.context.membership.control.onEvent({ kind: 'renewals', ...renewalTotals, hasFailed });
   }
 
   /** Waits until no generation is in flight, for at most the time limit of one. */

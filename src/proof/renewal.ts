@@ -17,6 +17,7 @@ import {
   begun,
   conceded,
   failed,
+  fitsInto,
   hasExpired,
   isDue,
   newestOf,
@@ -45,6 +46,8 @@ export interface RenewalContext {
    * False if no work relies on the proof, so that it may expire between generations (`qualify`).
    */
   readonly isReliedOn: boolean;
+  /** When this master's time limit ends, on its clock. */
+  readonly endsAtMs?: number | undefined;
   /** Creates the exchange of one generation, with one deadline for all phases. */
   readonly exchange: (generation: Generation, deadlineMs: number) => Exchange;
   readonly nonceFiles: NonceFiles;
@@ -75,6 +78,7 @@ export class Renewal {
   private lastAccepted = '';
   private quarantinedCount = 0;
   private askedUpTo: Generation = 0n;
+  private failureText = '';
 
   /** `first` is the result of the view's first proof. */
   constructor(context: RenewalContext, first: ProofResult) {
@@ -116,6 +120,11 @@ export class Renewal {
     return this.quarantinedCount;
   }
 
+  /** The cause of the failed generation, or ''. */
+  get failure(): string {
+    return this.failureText;
+  }
+
   /** `before` holds the metrics of this master's previous view. */
   metrics(before: RenewalMetrics | null): RenewalMetrics {
     return renewalMetrics(this.state, before);
@@ -140,8 +149,13 @@ export class Renewal {
     } else if (this.context.isReliedOn && !this.isProofValid()) this.start(() => this.expire());
   }
 
+  private get hasTime(): boolean {
+    const { endsAtMs = Number.POSITIVE_INFINITY } = this.context;
+    return fitsInto(this.state, endsAtMs / 1000 - this.nowSeconds);
+  }
+
   private beginsAsRoot(safe: boolean): boolean {
-    if (!safe || !isDue(this.state, this.nowSeconds, this.askedUpTo)) return false;
+    if (!safe || !this.hasTime || !isDue(this.state, this.nowSeconds, this.askedUpTo)) return false;
     const { own } = this.context.membership;
     own.update({ renewal: { ...nextRequest(this.state) } });
     own.flush();
@@ -213,6 +227,7 @@ export class Renewal {
       return;
     }
     this.state = failed(this.state, result.elapsedMs);
+    this.failureText = refusal;
     const text = `proving the lock again failed (renewal ${generation}): ${refusal}`;
     const error = isFullDisk(refusal)
       ? new FlockstepError('E_NO_SPACE', boundedText(text))
@@ -243,7 +258,7 @@ export class Renewal {
     const next = this.state.generation + 1n;
     const error = lost(`the lock's proof has run out: renewal ${next} did not begin in time`);
     const fault = await this.faultBehind(error);
-    if (fault !== null) this.state = conceded(this.state, next);
+    if (fault !== null) this.countAsFailed(next, fault.message);
     this.end(error, fault);
   }
 
@@ -277,7 +292,7 @@ export class Renewal {
     // explains its eviction.
     const isLate = error.code === 'E_EVICTED' && change.startsWith(UNOBSERVED);
     if (change === '' || isLate) return error;
-    this.state = conceded(this.state, this.state.generation + 1n);
+    this.countAsFailed(this.state.generation + 1n, change);
     return new FlockstepError('E_CONTROL', boundedText(`${change} (${error.message})`), {
       cause: error,
     });
@@ -293,7 +308,13 @@ export class Renewal {
     const { failedGeneration } = cause.details;
     const reported = typeof failedGeneration === 'string' ? BigInt(failedGeneration) : 0n;
     const isAsked = requestRefusal(this.state, request) === '';
-    this.state = conceded(this.state, isAsked ? this.state.generation + 1n : reported);
+    this.countAsFailed(isAsked ? this.state.generation + 1n : reported, cause.message);
+  }
+
+  private countAsFailed(generation: Generation, cause: string): void {
+    const before = this.state;
+    this.state = conceded(before, generation);
+    if (this.state !== before) this.failureText = cause;
   }
 
   /** In decimal; '0' if no generation failed. */
@@ -310,6 +331,8 @@ export class Renewal {
   next(): { readonly generation: Generation } | { readonly refusal: string } {
     if (this.context.membership.rank !== 0) return { refusal: 'master 0 begins renewals: ask it' };
     if (this.state.failures > 0) return { refusal: 'a renewal has failed' };
+    if (!this.hasTime)
+      return { refusal: 'the time limit of master 0 leaves no time for a renewal' };
     return { generation: newestOf(this.state) + 1n };
   }
 

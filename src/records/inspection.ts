@@ -17,6 +17,8 @@ export interface Description {
   readonly facts?: readonly OptionalFact[];
   /** Violations, one line each. */
   readonly findings?: readonly string[];
+  /** For the record of a failure: the last line if there are no findings, in place of "holds". */
+  readonly verdict?: string;
 }
 
 /** What is known about the file besides its content. */

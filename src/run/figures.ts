@@ -5,11 +5,33 @@
  */
 import { NO_FIGURES, type Figures } from '../text/metrics.ts';
 import type { Told } from '../records/generated/told.ts';
+import type { MasterCounters } from '../master/counters.ts';
 import type { MasterEvent } from '../members/events.ts';
 
 const PUBLISH_INTERVAL_MS = 5_000;
 const SCHEMA = 'flockstep-told-v1';
 const LOST_CHARACTERS_MAX = 4_000;
+
+type Counted = Pick<Figures, 'renewals' | 'calls'>;
+
+/** Adds the counters of a master's earlier incarnations, so that no counter decreases. */
+const continued = (before: Counted, { renewals, calls }: MasterCounters): Counted => {
+  const { resent = 0, replayed = 0 } = before.calls ?? {};
+  const sums = { ...calls, resent: calls.resent + resent, replayed: calls.replayed + replayed };
+  if (renewals === null) return { ...before, calls: sums };
+  const { attempts = 0, successes = 0, failures = 0, totalSeconds = 0 } = before.renewals ?? {};
+  return {
+    calls: sums,
+    renewals: {
+      ...renewals,
+      attempts: renewals.attempts + attempts,
+      successes: renewals.successes + successes,
+      failures: renewals.failures + failures,
+      totalSeconds: renewals.totalSeconds + totalSeconds,
+      lastFailure: renewals.lastFailure || (before.renewals?.lastFailure ?? ''),
+    },
+  };
+};
 
 export class FiguresPublisher {
   private readonly publish: (message: Told) => void;
@@ -17,6 +39,7 @@ export class FiguresPublisher {
   private figures: Figures;
   private hasPublished = false;
   private hasImported = false;
+  private counted: () => Counted = () => ({});
 
   constructor(workers: number, publish: (message: Told) => void) {
     this.publish = publish;
@@ -25,6 +48,11 @@ export class FiguresPublisher {
 
   onRan(durationMs: number): void {
     this.update({ commandMs: this.figures.commandMs + Math.round(durationMs) });
+  }
+
+  onCounters(read: () => MasterCounters): void {
+    const before = this.counted();
+    this.counted = () => continued(before, read());
   }
 
   onEvent(event: MasterEvent): void {
@@ -92,6 +120,6 @@ export class FiguresPublisher {
 
   private publishFigures(): void {
     this.hasPublished = true;
-    this.publish({ schema: SCHEMA, kind: 'figures', ...this.figures });
+    this.publish({ schema: SCHEMA, kind: 'figures', ...this.figures, ...this.counted() });
   }
 }

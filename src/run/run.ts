@@ -298,6 +298,7 @@ const runOne = async (
       now: stop.now,
       attempts: endedItems,
       onRan: (durationMs) => figures?.onRan(durationMs),
+      onCounters: (read) => figures?.onCounters(read),
       onEvent: (event) => {
         progress.onEvent(event);
         if (event.kind === 'draining' && awaitsSecondCtrlC(settings, stop))

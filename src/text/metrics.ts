@@ -23,7 +23,10 @@ export interface MetricsFacts extends JobProgress {
   /** These distinguish the files of two runs on one host. */
   readonly labels: Readonly<Record<string, string>>;
   /** What only this process knows. */
-  readonly figures: Pick<Figures, 'masters' | 'workers' | 'busy' | 'failures' | 'commandMs'>;
+  readonly figures: Pick<
+    Figures,
+    'masters' | 'workers' | 'busy' | 'failures' | 'commandMs' | 'renewals' | 'calls'
+  >;
   /** Null if the lock has not been proved. */
   readonly proofAgeSeconds: number | null;
   /** Null while the job runs. */
@@ -114,6 +117,74 @@ const metricsOf = (facts: MetricsFacts): readonly Metric[] => {
   ];
 };
 
+const renewalMetrics = ({ figures: { renewals } }: MetricsFacts): readonly Metric[] => {
+  if (renewals === undefined) return [];
+  const { generation, attempts, successes, failures, lastFailure } = renewals;
+  return [
+    {
+      name: 'flockstep_proof_generation',
+      help: 'The last proof of the lock that has ended. It restarts at 0 when the masters change.',
+      samples: one(generation),
+    },
+    {
+      name: 'flockstep_renewal_attempts_total',
+      help: 'Renewals of the proof that have ended.',
+      samples: one(attempts),
+    },
+    {
+      name: 'flockstep_renewal_successes_total',
+      help: 'Renewals that have proved the lock.',
+      samples: one(successes),
+    },
+    {
+      name: 'flockstep_renewal_failures_total',
+      help: 'Renewals that have failed or timed out.',
+      samples: one(failures),
+    },
+    {
+      name: 'flockstep_renewal_seconds_total',
+      help: 'Time that all renewals took.',
+      samples: one(renewals.totalSeconds),
+    },
+    {
+      name: 'flockstep_renewal_last_duration_seconds',
+      help: 'Time that the last renewal took.',
+      samples: one(renewals.lastSeconds === 0 ? null : renewals.lastSeconds),
+    },
+    {
+      name: 'flockstep_renewal_last_failure_info',
+      help: 'The cause of the last failed renewal.',
+      samples: lastFailure === '' ? [] : [{ value: 1, labels: { cause: lastFailure } }],
+    },
+  ];
+};
+
+const callMetrics = ({ figures: { calls } }: MetricsFacts): readonly Metric[] => {
+  if (calls === undefined) return [];
+  return [
+    {
+      name: 'flockstep_calls_resent_total',
+      help: 'Times that this process sent a call again because no answer had come.',
+      samples: one(calls.resent),
+    },
+    {
+      name: 'flockstep_replies_from_cache_total',
+      help: 'Times that this process sent a cached reply again instead of running its call.',
+      samples: one(calls.replayed),
+    },
+    {
+      name: 'flockstep_reply_cache_bytes',
+      help: 'Size of the replies that this process has cached.',
+      samples: one(calls.cachedBytes),
+    },
+    {
+      name: 'flockstep_reply_cache_max_bytes',
+      help: 'Size of the reply cache if every slot holds the largest reply that is cached.',
+      samples: one(calls.cachedBytesMax),
+    },
+  ];
+};
+
 const campaignMetrics = ({ campaign, exitStatus }: MetricsFacts): readonly Metric[] => {
   if (campaign === undefined) return [];
   const { edges, kept, discarded, imported, crashes, hangs, secondsSinceNewEdge } = campaign;
@@ -185,7 +256,8 @@ const bugMetrics = ({ campaign }: MetricsFacts): readonly Metric[] => {
 };
 
 export const metricsText = (facts: MetricsFacts): string =>
-  [...metricsOf(facts), ...campaignMetrics(facts), ...bugMetrics(facts)]
+  [metricsOf, renewalMetrics, callMetrics, campaignMetrics, bugMetrics]
+    .flatMap((group) => group(facts))
     .filter(({ samples }) => samples.length > 0)
     .flatMap(({ name, help, samples }) => [
       `# HELP ${name} ${help}`,

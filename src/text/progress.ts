@@ -110,6 +110,14 @@ export const changeText = ({
         `${keep} from before the change`;
 };
 
+const renewalCounts = ({
+  attempts,
+  successes,
+  failures,
+}: Record<'attempts' | 'successes' | 'failures', number>): string =>
+  `${plural(attempts, 'attempt')}, ${successes} ${successes === 1 ? 'success' : 'successes'}, ` +
+  plural(failures, 'failure');
+
 /** The line to print for an event; null if there is none. */
 export const eventLine = (event: MasterEvent): string | null => {
   switch (event.kind) {
@@ -137,17 +145,13 @@ export const eventLine = (event: MasterEvent): string | null => {
         ? null
         : `the lock of the shared directory could not be proved again (${duration(event.elapsedMs / 1000)})`;
     case 'renewals': {
-      const { attempts, successes, failures, generation, earlier } = event.metrics;
+      const { generation, earlier } = event.metrics;
       const before =
         earlier.views === 0
           ? ''
-          : `; before, in ${plural(earlier.views, 'view')}: ` +
-            `${earlier.attempts}, ${earlier.successes}, ${earlier.failures}`;
+          : `; before, in ${plural(earlier.views, 'view')}: ${renewalCounts(earlier)}`;
       const odd = event.quarantined === 0 ? '' : `, ${event.quarantined} requests quarantined`;
-      return (
-        `lock renewals: generation ${generation}, ${attempts} attempts, ` +
-        `${successes} successes, ${failures} failures${before}${odd}`
-      );
+      return `lock renewals: generation ${generation}, ${renewalCounts(event.metrics)}${before}${odd}`;
     }
     case 'refused-input':
       return `input refused: ${printable(event.name)}: ${printable(event.text)}`;
@@ -212,6 +216,8 @@ export class Progress {
     // Nothing else tells the user that results are older than their command or its files.
     const isOutdated = event.kind === 'command-changed';
     if (isOutdated && this.#options.isEmbedded !== true) return this.print(eventLine(event) ?? '');
+    // Every master prints its counts, so that they can be compared.
+    if (event.kind === 'renewals' && event.hasFailed) return this.print(eventLine(event) ?? '');
     // A refused input is printed in every mode.
     if (this.#options.mode === 'none' && event.kind !== 'refused-input') return;
     if (event.kind === 'waiting') {

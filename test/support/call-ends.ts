@@ -15,6 +15,7 @@ import { PeerRegister, Peers } from '../../src/members/peers.ts';
 import { OwnRegister } from '../../src/members/register.ts';
 import { newFrameState, type FrameState } from '../../src/members/rules/register.ts';
 import { CallService } from '../../src/calls/service.ts';
+import { CallTally } from '../../src/calls/tally.ts';
 import { procedures } from './call-procedures.ts';
 
 const SIZE = 2;
@@ -132,6 +133,7 @@ export class CallEnds {
           new DirectoryJournalFiles(directory.hostPath(layout.callOutbox(epoch, endpoint, to))),
       },
       ...{ mayAct: () => true, procedures, persistent, outbox: null, drainMs: 1_000 },
+      tally: new CallTally(),
     });
     return { own, peers, service };
   }

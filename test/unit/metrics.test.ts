@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { MetricsFile, mergeFigures } from '../../src/outputs/metrics-file.ts';
+import { FiguresPublisher } from '../../src/run/figures.ts';
 import { metricsText, type Figures } from '../../src/text/metrics.ts';
 import { parsePrometheus, valueOf } from '../support/prometheus.ts';
 import { temporaryDirectory } from '../support/fs.ts';
@@ -87,4 +88,52 @@ test('nothing is written before each master has told its figures, or has ended',
     file.update(1, FIGURES);
   };
   assert.equal(await written(2, alone), true);
+});
+
+const RENEWALS = {
+  ...{ generation: 2, attempts: 5, successes: 4, failures: 1 },
+  ...{ lastSeconds: 0.25, totalSeconds: 3, lastFailure: 'got the "lock"' },
+};
+const CALLS = { resent: 7, replayed: 6, cachedBytes: 100, cachedBytesMax: 1_000 };
+
+test('the masters of a host share their renewals, and add up their calls', () => {
+  const behind = { ...RENEWALS, attempts: 4, failures: 0, lastFailure: '' };
+  const figures = mergeFigures(
+    [behind, RENEWALS].map((renewals) => ({ ...FIGURES, renewals, calls: CALLS })),
+  );
+  const samples = parsePrometheus(
+    metricsText({ ...JOB, figures, labels: { master: '0' }, proofAgeSeconds: 1, exitStatus: 70 }),
+  );
+  const expected = {
+    proof_generation: 2,
+    renewal_attempts_total: 5,
+    renewal_successes_total: 4,
+    renewal_failures_total: 1,
+    renewal_seconds_total: 3,
+    renewal_last_duration_seconds: 0.25,
+    calls_resent_total: 14,
+    replies_from_cache_total: 12,
+    reply_cache_bytes: 200,
+    reply_cache_max_bytes: 2_000,
+  };
+  for (const [name, value] of Object.entries(expected))
+    assert.equal(valueOf(samples, `flockstep_${name}`), value, name);
+  const cause = RENEWALS.lastFailure;
+  assert.equal(valueOf(samples, 'flockstep_renewal_last_failure_info', { cause }), 1);
+});
+
+test('the counters of a master that joins again do not decrease', () => {
+  const published: unknown[] = [];
+  const publisher = new FiguresPublisher(1, (told) => {
+    if (told.kind === 'figures') published.push(told.renewals, told.calls);
+  });
+  publisher.onEvent({ kind: 'joined', rank: 0, size: 2, view: 1, epoch: '', resumed: false });
+  publisher.onCounters(() => ({ renewals: RENEWALS, calls: CALLS }));
+  const again = { ...RENEWALS, generation: 1, attempts: 1, successes: 1, failures: 0 };
+  publisher.onCounters(() => ({ renewals: { ...again, lastFailure: '' }, calls: CALLS }));
+  publisher.end();
+  assert.deepEqual(published, [
+    { ...RENEWALS, generation: 1, attempts: 6, successes: 5, totalSeconds: 6 },
+    { ...CALLS, resent: 14, replayed: 12 },
+  ]);
 });

@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { exchangeToken, lockIdentity } from '../../src/records/digest.ts';
 import { FlockstepError } from '../../src/records/errors.ts';
+import { silentLog } from '../../src/ports/log.ts';
 import { layout } from '../../src/records/layout.ts';
 import { createNonceFiles } from '../../src/proof/nonce-files.ts';
 import { Renewal, type RenewalContext } from '../../src/proof/renewal.ts';
@@ -68,7 +69,7 @@ class World {
     const { locks, directory } = new Client(disk, this.faults[rank]);
     const members = clients.map((_, each) => ({ rank: each }));
     const ports = {
-      ...{ clock, locks, directory, random: testRandom, log: { warn: () => undefined } },
+      ...{ clock, locks, directory, random: testRandom, log: silentLog },
       roots: [rootObserver('state root', locks, layout.state(EPOCH))],
       identity: { observe: () => inputsFor(disk, this.clients[rank] ?? '').identity },
     };

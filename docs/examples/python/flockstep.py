@@ -985,6 +985,7 @@ class Master(Messages):
     """One member. `serve` maps names to a Journal, a Marked or a function (arguments, source).
 
     `rank`, `size` and `members` change when members join or leave. `id` never changes.
+    If a failed proof of the lock has ended it, `failed_renewal` has the generation and the counts.
     """
 
     def __init__(
@@ -1003,6 +1004,7 @@ class Master(Messages):
         self.generation: str | None = None
         self.exit_code: int | None = None
         self.error: Json | None = None
+        self.failed_renewal: Json | None = None
         # The reader replaces it whole, so an operation gets a rank and the view that it belongs to.
         self._place = Place(self.rank, self.size, self.view, self.members)
         self._serve, self._on_event = serve or {}, on_event
@@ -1198,6 +1200,7 @@ class Master(Messages):
             in_background(self._respond, message)
         elif kind == "ended":
             self.exit_code, self.error = message["exitCode"], message["error"]
+            self.failed_renewal = message.get("failedRenewal")
 
     def _respond(self, request: Json) -> None:
         response = response_to(request, self._serve[request["procedure"]], self._transfer)

@@ -21,6 +21,9 @@ import { jsonText } from '../../text/format.ts';
 import { silentLog } from '../../ports/log.ts';
 import { runMaster } from '../../master/master.ts';
 import { placementOf } from '../../site/launcher.ts';
+import { FiguresPublisher } from '../../run/figures.ts';
+import { MetricsAndNotify } from '../../run/metrics-and-notify.ts';
+import { eventLine } from '../../text/progress.ts';
 import { Notes } from '../../run/notes.ts';
 import { DATA, errorLine, printJson, printMessage, printWarning } from '../../terminal/output.ts';
 import type { Parsed } from '../../options/parse.ts';
@@ -123,21 +126,36 @@ const readLines = (agent: Agent, output: Output, program: Program, gone: () => v
 };
 
 const openAndRun =
-  (settings: Settings, log: typeof silentLog): ConstructorParameters<typeof Agent>[0]['run'] =>
+  (
+    settings: Settings,
+    log: typeof silentLog,
+    flags: Parsed['values'],
+  ): ConstructorParameters<typeof Agent>[0]['run'] =>
   async (pool, control) => {
     const notes = new Notes(settings);
     const host = hostOptions(settings, notes.wrap(log));
     const ports = await openHost(host, settings.master, pool);
     const attempts = failureLog(settings.dir);
+    const metrics = new MetricsAndNotify(flags, settings, (line) => void printMessage(line));
+    const figures =
+      flags.metrics === undefined
+        ? null
+        : new FiguresPublisher(settings.master.workers, (told) => metrics.onMessage(told));
     const outcome = await runMaster(settings.master, notes.follow(ports), {
       ...control,
       attempts,
+      onRan: (durationMs) => figures?.onRan(durationMs),
+      onCounters: (read) => figures?.onCounters(read),
       onEvent: (event) => {
         notes.onEvent(event);
+        figures?.onEvent(event);
+        if (event.kind === 'renewals' && event.hasFailed && !settings.quiet)
+          void printMessage(`flockstep: ${eventLine(event)}\n`);
         control.onEvent?.(event);
       },
     });
-    await notes.end(outcome);
+    figures?.end();
+    await Promise.all([notes.end(outcome), metrics.endMetrics(outcome.exitCode)]);
     await Promise.race([attempts.close(), sleep(LOG_CLOSE_MS)]);
     return outcome;
   };
@@ -178,7 +196,7 @@ export const agent = async (parsed: Parsed): Promise<number> => {
     },
     writeFile: writeWithParents,
     hasClientDied: () => program.hasDied(),
-    run: openAndRun(settings, log),
+    run: openAndRun(settings, log, parsed.values),
     leave: stop.drain,
     now: stop.now,
     reportOf: (outcome) =>

@@ -117,7 +117,7 @@ const inspectFile = (path: string, clusterKey: Uint8Array | null): InspectedFile
   if (typeof read === 'string') return { record: unreadable(path, read), text: null };
   const name = path === '-' ? '' : basename(path);
   const inspection = read instanceof Uint8Array ? inspect(read, { name, clusterKey }) : read;
-  const { isOpen, facts, findings, ...rest } = inspection;
+  const { isOpen, verdict: _, facts, findings, ...rest } = inspection;
   const record = { path, ...rest, facts: [...facts], findings: [...findings] };
   return { record, text: isOpen ? textInspection(path, inspection) : null };
 };

@@ -96,6 +96,16 @@ export const isDue = (state: RenewalState, nowSeconds: number, askedUpTo: Genera
   state.failures === 0 &&
   (askedUpTo > state.generation || nowSeconds - state.provedAtSeconds >= state.nextDelaySeconds);
 
+/** The time to store a renewal's evidence and to report it. */
+const AFTER_RENEWAL_SECONDS = 1;
+
+/**
+ * True if a renewal may use all of its deadline and still end within root's time limit. Otherwise
+ * the last proof is valid until root has left, because the deadline counts towards its validity.
+ */
+export const fitsInto = ({ timing }: RenewalState, leftSeconds: number): boolean =>
+  leftSeconds > timing.timeoutSeconds + AFTER_RENEWAL_SECONDS;
+
 /**
  * True if the last proof is no longer valid: a renewal has failed, or the next one should have
  * completed by now [P-96].
@@ -182,6 +192,14 @@ export const conceded = (state: RenewalState, generation: Generation): RenewalSt
   !state.isInFlight && state.failures === 0 && generation === state.generation + 1n
     ? failed(state, 0)
     : state;
+
+/** The state of a view whose first proof has failed: generation 0 is its only attempt. */
+export const failedAtFirst = (state: RenewalState, elapsedMs: number): RenewalState => ({
+  ...state,
+  failures: 1,
+  totalElapsedSeconds: elapsedMs / 1000,
+  lastElapsedSeconds: elapsedMs / 1000,
+});
 
 /**
  * The metrics that a master reports once. Generations restart in each view, so earlier views are

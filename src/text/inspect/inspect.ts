@@ -113,7 +113,8 @@ import { RETIRED_RESULTS } from '../../records/generated/retired-results.ts';
 /** Larger files are not read. The largest record is a result with many files. */
 export const INSPECT_BYTES_MAX = RESULT_BYTES_MAX;
 
-export interface Inspection extends Required<Description> {
+export interface Inspection
+  extends Required<Omit<Description, 'verdict'>>, Pick<Description, 'verdict'> {
   readonly facts: readonly Fact[];
   /** 0: valid; 1: there are findings; 69: not a file of flockstep. */
   readonly exitCode: 0 | 1 | 69;
@@ -270,9 +271,10 @@ const unknownText = (schema: string): string => {
 const described = (
   bytes: Uint8Array,
   about: { readonly record: string; readonly kind: string },
-  { headline, facts = [], findings = [] }: Description,
+  { headline, facts = [], findings = [], verdict }: Description,
 ): Inspection => ({
   ...about,
+  ...(verdict === undefined ? {} : { verdict }),
   headline: printable(headline),
   facts: [...facts.flatMap((each) => each || []), fact('size', plural(bytes.length, 'byte'))],
   findings: findings.map(printable),
@@ -340,10 +342,12 @@ export const inspect = (bytes: Uint8Array, context: InspectContext): Inspection 
 
 /** The headline, the aligned facts and the findings. Ends with a newline. */
 export const textInspection = (path: string, inspection: Inspection): string => {
-  const { kind, headline, facts, findings } = inspection;
+  const { kind, headline, facts, findings, verdict: intact = 'holds' } = inspection;
   const width = Math.max(6, ...facts.map(({ name }) => name.length)) + 2;
   const verdict =
-    findings.length === 0 ? ['  holds'] : findings.map((finding) => `  DOES NOT HOLD: ${finding}`);
+    findings.length === 0
+      ? [`  ${intact}`]
+      : findings.map((finding) => `  DOES NOT HOLD: ${finding}`);
   return [
     `${printable(path)}: ${kind}: ${headline}`,
     ...facts.map(({ name, text }) => `  ${name.padEnd(width)}${text}`),

@@ -90,14 +90,16 @@ export const describeView = (view: View, context: InspectContext): Description =
   );
 };
 
-export const describeAbort = (abort: Abort): Description =>
-  description(`view ${abort.view} was stopped by rank ${abort.rank}: ${abort.code}`, [
+export const describeAbort = (abort: Abort): Description => ({
+  ...description(`view ${abort.view} was stopped by rank ${abort.rank}: ${abort.code}`, [
     fact('cause', abort.text),
     fact('job', abort.epoch),
     fact('master', abort.incarnation),
     abort.failedGeneration !== '0' && fact('proof', `renewal ${abort.failedGeneration} failed`),
     fact('more', `flockstep explain ${abort.code}`),
-  ]);
+  ]),
+  verdict: 'the record is intact: the run FAILED',
+});
 
 export const describeJob = (job: Job): Description =>
   description(`${short(job.epoch)}, a ledger of ${plural(job.shards, 'shard')}`, [
@@ -235,7 +237,7 @@ export const describeEvidence = (evidence: Evidence): Description => {
     : evidence.clean
       ? 'one client, nothing to prove'
       : 'the proof failed';
-  return description(
+  const described = description(
     `generation ${evidence.generation} of view ${evidence.view}: ${verdict}`,
     [
       evidence.error !== '' && fact('error', evidence.error),
@@ -254,6 +256,8 @@ export const describeEvidence = (evidence: Evidence): Description => {
     ],
     verifyEvidence(evidence),
   );
+  if (evidence.clean) return described;
+  return { ...described, verdict: 'the record is intact: the lock was NOT proved' };
 };
 
 const endOf = ({ exitStatus, signal, timedOut }: Result): string => {

@@ -245,7 +245,8 @@ const replay = (
       ? openBody(verdict.body)
       : bodyWith(steps, STATUS.RETRY_UNCACHED_REP, 'executed before; the reply was not kept');
   check(body !== null, 'a cached body is valid');
-  return { kind: 'answer', answer: replied(state, admitted.addressee, place, body) };
+  const answer = replied(state, admitted.addressee, place, body);
+  return { kind: 'answer', answer, isCached: verdict.kind === 'replay' };
 };
 
 const admitInSession = (

@@ -169,7 +169,7 @@ export type Admission =
   | { readonly kind: 'noise'; readonly reason: string }
   /** Do not answer yet: the request is executing, or its effect is being applied. */
   | { readonly kind: 'silent'; readonly reason: string }
-  | { readonly kind: 'answer'; readonly answer: Answer }
+  | { readonly kind: 'answer'; readonly answer: Answer; readonly isCached?: boolean }
   /** Run the steps with `nextStep`. A non-empty `intent` must be durable before the first. */
   | { readonly kind: 'execute'; readonly run: Run; readonly intent: readonly Change[] };
 
