@@ -23,7 +23,7 @@ export async function* readResults(options: ResultsOptions): AsyncGenerator<Item
   const wanted = { ...options, ...place, ignoresStored: options.lastLines === false };
   const { job, list } = await openResults(place);
   const listing = await list(wanted);
-  const mark = await stateMarker(job, place.output, (await noticesBefore(job)).reason);
+  const mark = await stateMarker(job, { ...place, listing }, (await noticesBefore(job)).reason);
   for (const row of listing.rows(statusesOf(options))) yield mark?.(row) ?? row;
   // Several jobs with records elsewhere may publish here, and the link names only the last of them.
   const isLinked =

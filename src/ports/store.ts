@@ -15,8 +15,15 @@ export type LostAttempts = ReadonlyMap<
 
 export type ItemEntries = Iterable<readonly [string, ItemState]>;
 
+export interface FinishedItems {
+  readonly failed: () => ItemEntries;
+  readonly done: () => ItemEntries;
+  /** Changes whenever an item becomes done or ceases to be. */
+  readonly digest: () => string;
+}
+
 export interface StorePort {
-  findLosses(epoch: string, items: ItemEntries): Promise<LostAttempts>;
+  findLosses(epoch: string, items: FinishedItems): Promise<LostAttempts>;
   /**
    * Root calls this before any master of its view publishes. Afterwards, the `gc` that has announced
    * `removal` in the log of requests can remove no further result.

@@ -6,10 +6,8 @@ const two = (number: number): string => String(number).padStart(2, '0');
 export const dayText = (at: Date): string =>
   `${at.getFullYear()}-${two(at.getMonth() + 1)}-${two(at.getDate())}`;
 
-export const clockText = (at: Date, hasSeconds = true): string => {
-  const parts = [at.getHours(), at.getMinutes(), ...(hasSeconds ? [at.getSeconds()] : [])];
-  return parts.map(two).join(':');
-};
+export const clockText = (at: Date, hasSeconds = true): string =>
+  `${two(at.getHours())}:${two(at.getMinutes())}${hasSeconds ? `:${two(at.getSeconds())}` : ''}`;
 
 /** Spreadsheets parse this format. */
 export const momentText = (milliseconds: number): string => {

@@ -153,16 +153,17 @@ const latestOf = (rows: readonly ItemResult[]): ItemResult[] =>
 const byKey = (rows: Iterable<ItemResult>): ItemResult[] =>
   [...rows].toSorted((a, b) => (a.item < b.item ? -1 : 1));
 
-const csvOf = async (rows: ItemResult[], samples: ItemResult[]): Promise<string> => {
+const csvOf = (rows: ItemResult[], samples: ItemResult[]): string => {
   const columns = columnsOf(samples, {
     wanted: undefined,
     isForPeople: false,
     recordOf: () => null,
   });
-  return [...(await csvText(rows, columns, { samples }))].join('');
+  return [...csvText(rows, columns, { samples })].join('');
 };
 
-const checkListing = async (history: JobHistory, output: string): Promise<void> => {
+/** Resolves to whether the listing was a stored one, which alone comes with its samples. */
+const checkListing = async (history: JobHistory, output: string): Promise<boolean> => {
   const job = await history.reader(output);
   const place = { output, dir: output, storedRowsMin: 0 };
   const expected = rowsOfReplay(history);
@@ -176,7 +177,8 @@ const checkListing = async (history: JobHistory, output: string): Promise<void> 
     });
     const keysIn = (rows: Iterable<ItemResult>) =>
       findResults(byKey(rows), query).map(({ item }) => item);
-    return assert.deepEqual(keysIn(listing.rows()), keysIn(expected));
+    assert.deepEqual(keysIn(listing.rows()), keysIn(expected));
+    return listing.parts.samples !== undefined;
   }
   const options = { ...place, unfinished: choice === 1, failedOnly: choice === 2 };
   const statuses = options.failedOnly ? (['failed'] as const) : statusesOf(options);
@@ -192,7 +194,8 @@ const checkListing = async (history: JobHistory, output: string): Promise<void> 
   assert.deepEqual(rows, sorted);
   const isShown = (row: ItemResult): boolean => isWanted(row) && row.current;
   const shown = latest.filter(isShown);
-  assert.equal(await csvOf(shown, listing.samples().filter(isShown)), await csvOf(shown, shown));
+  assert.equal(csvOf(shown, listing.samples().filter(isShown)), csvOf(shown, shown));
+  return listing.parts.samples !== undefined;
 };
 
 test('every listing equals the replay, whether the stored one is fresh, stale, damaged or gone', async (t) => {
@@ -204,9 +207,7 @@ test('every listing equals the replay, whether the stored one is fresh, stale, d
       await history.step();
       for (let again = history.world.chance(0.1) ? 3 : 0; again > 0; again--) {
         if (history.world.chance(0.3)) history.damageDerived();
-        history.reads.length = 0;
-        await checkListing(history, output);
-        if (!history.reads.includes(layout.job(EPOCH))) fromStored += 1;
+        if (await checkListing(history, output)) fromStored += 1;
       }
     }
     await history.kill();

@@ -23,7 +23,7 @@ const PACKAGES: Readonly<Record<string, readonly string[]>> = {
   report: ['uplot'],
   pack: ['fflate'],
   options: ['commander'],
-  cli: ['chokidar', 'papaparse'],
+  cli: ['chokidar'],
 };
 
 const IMPORT =

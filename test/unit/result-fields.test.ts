@@ -120,17 +120,17 @@ test('any key is a column, apart from our columns and the parameters', () => {
   assert.throws(() => columns(results, 'toString'), { code: 'E_USAGE' });
 });
 
-test('CSV guards formulas in values and headings, never negative numbers, and nothing if raw', async () => {
+test('CSV guards formulas in values and headings, never negative numbers, and nothing if raw', () => {
   const results = [result('{"=h":"-O2","a":-1.50e-3,"b":"-5.","c":-Infinity,"d":"-1-1"}')];
-  const csv = async (isRaw: boolean): Promise<string> =>
-    [...(await csvText(results, columns(results, '=h', true), { isRaw }))].join('');
-  assert.equal(await csv(false), `"'=h",a,b,c,d\r\n"'-O2",-1.50e-3,-5.,-Infinity,"'-1-1"\r\n`);
-  assert.equal(await csv(true), '=h,a,b,c,d\r\n-O2,-1.50e-3,-5.,-Infinity,-1-1\r\n');
+  const csv = (isRaw: boolean): string =>
+    [...csvText(results, columns(results, '=h', true), { isRaw })].join('');
+  assert.equal(csv(false), `"'=h",a,b,c,d\r\n"'-O2",-1.50e-3,-5.,-Infinity,"'-1-1"\r\n`);
+  assert.equal(csv(true), '=h,a,b,c,d\r\n-O2,-1.50e-3,-5.,-Infinity,-1-1\r\n');
 });
 
-test('CSV keeps the -nan of printf as it is', async () => {
+test('CSV keeps the -nan of printf as it is', () => {
   const results = [result('{"a":-nan}')];
-  assert.deepEqual([...(await csvText(results, columns(results, 'a')))].join(''), 'a\r\n-nan\r\n');
+  assert.deepEqual([...csvText(results, columns(results, 'a'))].join(''), 'a\r\n-nan\r\n');
 });
 
 test('the report has a column for each field, which sorts by value', () => {

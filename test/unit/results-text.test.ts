@@ -43,9 +43,22 @@ const NAMES = [
 ];
 const FORMULAS = NAMES.slice(9);
 
-test('CSV comes back through a reader, and no cell is a formula', async () => {
+test('CSV has the bytes that Papa Parse writes', () => {
+  const names = [...NAMES, '', ' a', 'a ', 'a\rb', '"', 'a\ufeffb', "'", '=a"b', 'a\tb'];
+  const results = names.map((name) => result(name));
+  const grid = [
+    ['input', 'exit', 'signal'],
+    ...results.map((row) => [row.name, row.exitStatus, row.signal]),
+  ];
+  const text = [...csvText(results, columns(results, 'input,exit,signal'), { isRaw: true })].join(
+    '',
+  );
+  assert.equal(text, `\ufeff${Papa.unparse(grid, { newline: '\r\n' })}\r\n`);
+});
+
+test('CSV comes back through a reader, and no cell is a formula', () => {
   const results = NAMES.map((name) => result(name));
-  const text = [...(await csvText(results, columns(results, 'input,exit')))].join('');
+  const text = [...csvText(results, columns(results, 'input,exit'))].join('');
   assert.ok(text.startsWith('\ufeffinput,exit\r\n'));
   const { data, errors } = Papa.parse<string[]>(text.slice(1).trimEnd());
   assert.deepEqual(errors, []);
@@ -55,7 +68,7 @@ test('CSV comes back through a reader, and no cell is a formula', async () => {
     NAMES.map((name) => (FORMULAS.includes(name) ? `'${name}` : name)),
   );
   const plain = [result('plain')];
-  const marked = [...(await csvText(plain, columns(plain)))].join('');
+  const marked = [...csvText(plain, columns(plain))].join('');
   assert.ok(marked.startsWith('input,'), 'no mark where there is no need');
 });
 

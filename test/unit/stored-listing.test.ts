@@ -11,18 +11,22 @@ import { listingOfJob } from '../../src/job/results/job-listing.ts';
 import { keyOfName } from '../../src/ledger/selection/published-names.ts';
 import { contentDigest } from '../../src/records/content.ts';
 import { sealRecord } from '../../src/records/envelope.ts';
+import type { Lease } from '../../src/records/items/item.ts';
 import { layout } from '../../src/records/layout.ts';
 import { outputLayout, tableName } from '../../src/records/output-layout.ts';
 import { buildResult, type Result } from '../../src/records/result.ts';
 import { noResult } from '../../src/work/attempt.ts';
 import { temporaryDirectory } from '../support/fs.ts';
 import { JobHistory } from '../support/job-history.ts';
-import { claimSome, EPOCH, itemOf, someResult } from '../support/ledger-world.ts';
+import { claimSome, EPOCH, incarnationOf, itemOf, someResult } from '../support/ledger-world.ts';
 
 const LINE = '{"x":1}';
 const STREAM = { bytes: LINE.length, sha256: contentDigest(Buffer.from(LINE)) };
 const TABLE = `results/${tableName(EPOCH, 'a'.repeat(16))}`;
 const INPUT = { name: 'a', bytes: 1, parent: null, adopted: true };
+
+const byItem = <Row extends { readonly item: string }>(rows: Iterable<Row>): Row[] =>
+  [...rows].toSorted((a, b) => (a.item < b.item ? -1 : 1));
 
 const scene = async (t: TestContext) => {
   const output = temporaryDirectory(t);
@@ -38,7 +42,14 @@ const scene = async (t: TestContext) => {
     const options = { output, dir: output, fields, storedRowsMin: 0 };
     return [...(await listingOfJob(await history.reader(output), options)).rows()];
   };
-  return { history, append, rows };
+  /** Whether the listing was a stored one, which alone comes with its samples, and which rows are current. */
+  const read = async (): Promise<string> => {
+    const options = { output, dir: output, storedRowsMin: 0 };
+    const listing = await listingOfJob(await history.reader(output), options);
+    const current = byItem(listing.rows()).map((row) => Number(row.current));
+    return `${listing.parts.samples === undefined ? 'made' : 'stored'} ${current.join('')}`;
+  };
+  return { history, append, rows, read };
 };
 
 const leaseNew = async ({ ledger }: JobHistory, index: number) => {
@@ -68,6 +79,52 @@ test('a listing is not used once the rest of a table has arrived', async (t) => 
   await rows();
   append(TABLE, record.subarray(100));
   assert.equal((await rows())[0]?.path, TABLE);
+});
+
+test('a listing outlasts a run that selects the same items, and no other run', async (t) => {
+  const { history, read } = await scene(t);
+  const inputs = byItem([0, 1, 2].map((at) => ({ ...INPUT, name: `${at}`, item: itemOf(at) })));
+  await history.ledger.add(inputs);
+  const [first, ...others] = byItem(await claimSome(history.ledger, 3));
+  assert.ok(first !== undefined && others.length === 2);
+  await history.ledger.fail(first, 'exit status 1', { result: someResult, final: true });
+  for (const lease of others) await history.ledger.complete(lease, someResult);
+  await history.kill();
+  let view = 1;
+  const afterRunOf = async (...named: number[]): Promise<string> => {
+    view += 1;
+    const run = {
+      incarnation: incarnationOf(view),
+      view,
+      selection: view,
+      shards: history.states.length,
+    };
+    const ledger = history.world.ledger(run, { dead: false });
+    await ledger.recover();
+    await ledger.add(inputs.filter((_, at) => named.includes(at)));
+    await ledger.stop();
+    return read();
+  };
+  assert.equal(await read(), 'made 111');
+  assert.equal(await afterRunOf(0, 1, 2), 'stored 111');
+  assert.equal(await afterRunOf(0, 1), 'made 110');
+  assert.equal(await afterRunOf(0, 1), 'stored 110');
+  assert.equal(await afterRunOf(0, 2), 'made 101');
+  await afterRunOf(0, 1, 2);
+  assert.equal(await afterRunOf(1, 2), 'made 011');
+});
+
+test('a listing is not used after the ledger was put back and an attempt has ended otherwise', async (t) => {
+  const { history, rows } = await scene(t);
+  const { world } = history;
+  const finish = async ({ ledger }: JobHistory, lease: Lease, durationMs: number) =>
+    ledger.complete(lease, { ...someResult, durationMs });
+  await finish(history, await leaseNew(history, 0), 1);
+  await rows();
+  const other = await scene(t);
+  await finish(other.history, await leaseNew(other.history, 0), 2);
+  for (const [path, file] of other.history.world.files) world.files.set(path, file);
+  assert.equal((await rows())[0]?.durationMs, 2);
 });
 
 test('a listing is stored only when the file of a long output can be read', async (t) => {

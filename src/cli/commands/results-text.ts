@@ -56,46 +56,46 @@ export function* linesText<Row extends TableRow>(
 /** Matches cells that a spreadsheet would read as a formula. Negative numbers are exempt. */
 const FORMULA = /^(?!-(?:(?:\d+(?:[.,]\d*)?|[.,]\d+)(?:e[-+]?\d+)?|inf|infinity|nan)$)[=+\-@\t\r]/i;
 const BOM = '\ufeff';
-const ROWS_AT_ONCE = 1000;
+/** Some readers trim a cell unless it is quoted. */
+const NEEDS_QUOTES = /^ |[",\r\n\ufeff]| $/;
+
+const quoted = (text: string): string => `"${text.replaceAll('"', '""')}"`;
 
 /**
  * Prefixes formula-like cells with an apostrophe, unless `isRaw`. Adds a byte order mark only if there
  * is non-ASCII text, because other programs read the mark as part of the first heading. `samples`
  * are rows that have such text if any row does.
  */
-export const csvText = async <Row extends TableRow>(
+export function* csvText<Row extends TableRow>(
   results: Iterable<Row>,
   columns: readonly Column<Row>[],
   { isTerminal = false, isRaw = false, samples = results } = {},
-): Promise<Iterable<string>> => {
-  // Loaded lazily: all commands are in one bundle, and only this one needs the package.
-  const { default: Papa } = await import('papaparse');
-  const cellOf = (cell: Cell): Cell => {
+): Generator<string> {
+  const textOf = (cell: Cell): string => {
     const plain = plainOf(cell);
-    return isTerminal && typeof plain === 'string' ? printable(plain) : plain;
+    if (typeof plain !== 'string' || plain === '') return `${plain ?? ''}`;
+    const text = isTerminal ? printable(plain) : plain;
+    if (!isRaw && FORMULA.test(text)) return quoted(`'${text}`);
+    return NEEDS_QUOTES.test(text) ? quoted(text) : text;
   };
-  const write = (rows: readonly (readonly Cell[])[]): string =>
-    `${Papa.unparse(rows as Cell[][], { newline: '\r\n', escapeFormulae: isRaw ? false : FORMULA })}\r\n`;
-  function* partsOf(all: Iterable<Row>): Generator<string> {
-    yield write([columns.map(({ name }) => cellOf(name))]);
-    const rows: Cell[][] = [];
-    for (const result of all) {
-      rows.push(columns.map(({ value }) => cellOf(value(result))));
-      if (rows.length === ROWS_AT_ONCE) yield write(rows.splice(0));
+  const head = `${columns.map(({ name }) => textOf(name)).join(',')}\r\n`;
+  const lineOf = (result: Row): string => {
+    let line: string | undefined;
+    for (const { value } of columns) {
+      const text = textOf(value(result));
+      line = line === undefined ? text : `${line},${text}`;
     }
-    if (rows.length > 0) yield write(rows);
-  }
-  function* marked(): Generator<string> {
-    // Without the mark, a spreadsheet decodes UTF-8 with the legacy encoding of its locale.
-    for (const part of isTerminal ? [] : partsOf(samples)) {
-      if (!NOT_ASCII.test(part)) continue;
-      yield BOM;
-      break;
-    }
-    yield* partsOf(results);
-  }
-  return marked();
-};
+    return `${line ?? ''}\r\n`;
+  };
+  const hasWideText = (): boolean => {
+    for (const result of samples) if (NOT_ASCII.test(lineOf(result))) return true;
+    return NOT_ASCII.test(head);
+  };
+  // Without the mark, a spreadsheet decodes UTF-8 with the legacy encoding of its locale.
+  if (!isTerminal && hasWideText()) yield BOM;
+  yield head;
+  for (const result of results) yield lineOf(result);
+}
 
 const jsonOf = (cell: Cell): string =>
   typeof cell === 'object' && cell !== null ? inertJson(cell.json) : jsonText(cell);

@@ -72,12 +72,12 @@ const noteOutside = async (chosen: Chosen): Promise<void> => {
 const withStates = async (
   chosen: Chosen,
   job: JobReader | null,
-  output: string,
+  source: Parameters<typeof stateMarker>[1],
 ): Promise<Chosen> => {
   const earlier = await noticesBefore(job);
   for (const text of earlier.notices) printWarning(text);
   const hasDone = chosen.samples.some(({ status }) => status === 'done');
-  const mark = hasDone ? await stateMarker(job, output, earlier.reason) : null;
+  const mark = hasDone ? await stateMarker(job, source, earlier.reason) : null;
   if (mark === null) return chosen;
   function* rows(): Generator<ItemResult> {
     for (const row of chosen.rows) yield mark?.(row) ?? row;
@@ -155,7 +155,7 @@ const printRows = async <Row extends TableRow>(
   const isTerminal = streams.stdout.isTTY;
   const rows = { [Symbol.iterator]: () => withProgress('formatting', table.rows) };
   const { samples = rows } = table;
-  if (csv) await print(await csvText(rows, columns, { isTerminal, isRaw: raw, samples }));
+  if (csv) await print(csvText(rows, columns, { isTerminal, isRaw: raw, samples }));
   else if (jsonl) await print(jsonLines(rows, columns));
   else if (!isTerminal) await print(linesText(rows, columns));
   else {
@@ -206,7 +206,10 @@ export const results = async (parsed: Parsed): Promise<number> => {
   if (values.export !== undefined) {
     const listing = await list({ ...place, lastLines: false, alsoOpen: openItemsOfExport });
     const hasGap = warnOfUnrecorded(listing, parsed);
-    const ended = await withStates(choose(listing, { ...values, all: false }), job, output);
+    const ended = await withStates(choose(listing, { ...values, all: false }), job, {
+      output,
+      listing,
+    });
     await noteState(ended, 'outdated', job);
     await noteOutside(ended);
     const epoch = job?.view.epoch ?? null;
@@ -228,7 +231,7 @@ export const results = async (parsed: Parsed): Promise<number> => {
     fields: readsFields,
   });
   warnOfUnrecorded(listing, parsed);
-  const found = await withStates(choose(listing, values), job, output);
+  const found = await withStates(choose(listing, values), job, { output, listing });
   const isTerminal = streams.stdout.isTTY;
   const isForPeople = !csv && !jsonl;
   warnOfUnreadFields(found, records, values);

@@ -2,8 +2,8 @@
  * Splits text into rows of values that are separated by commas, semicolons, tabs or bars.
  *
  * Quotes follow RFC 4180, and blanks may surround them. Each row may end with LF, CR LF or CR, while
- * a line break inside quotes is kept as it is. Papa Parse, which writes our CSV, takes one kind of
- * line end per file and no blank before a quote.
+ * a line break inside quotes is kept as it is. Papa Parse takes one kind of line end per file
+ * and no blank before a quote.
  */
 import { countOf, isEmpty, refuseLine, type Row } from './rows.ts';
 

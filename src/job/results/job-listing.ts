@@ -5,6 +5,7 @@ import { replayLedger } from '../../ledger/reader.ts';
 import { maybeMentioning, maybeWithLastPart } from '../../ledger/rules/item-search.ts';
 import type { ItemTable } from '../../ledger/rules/item-table.ts';
 import type { ShardState } from '../../ledger/rules/ledger.ts';
+import { ledgerDigests, shardDigests, type ShardDigests } from '../../ledger/rules/state-digest.ts';
 import { readJob } from '../../ledger/selection/job-record.ts';
 import { readRepublished } from '../../ledger/selection/published-names.ts';
 import { readSources } from '../../ledger/selection/source-catalog.ts';
@@ -16,7 +17,7 @@ import type { Transaction } from '../../records/record-kinds.ts';
 import type { ResultsPlace } from '../locate.ts';
 import type { JobReader } from '../open.ts';
 import type { ItemResult, ResultsOptions } from './item-result.ts';
-import { ListingBuilder, type Listing } from './listing.ts';
+import { Listing, ListingBuilder } from './listing.ts';
 import { mayHaveNamesakes } from './namesakes.ts';
 import { endedResult, resultOf, ResultRows } from './rows.ts';
 import { outlineOf, readStoredListing, storeListing } from './stored-listing.ts';
@@ -74,6 +75,8 @@ class Reading {
   states: ShardState[] = [];
   /** How far each shard was read. */
   readonly ends: StoredListing['shards'] = [];
+  /** Empty unless every ended item was read. */
+  readonly digests: ShardDigests[] = [];
   isCommitting = false;
   #total: number | undefined;
   readonly #job: JobReader;
@@ -101,6 +104,7 @@ class Reading {
       shard = follower.states()[0];
       if (shard === undefined) break;
       this.ends.push({ segment: shard.segment, number: shard.number, last: shard.last });
+      if (mentioning === undefined) this.digests.push(shardDigests(shard));
       this.isCommitting ||= shard.committing.size > 0;
       if (mayHaveOpen(shard)) this.states.push(shard);
       from = follower.position;
@@ -196,8 +200,10 @@ export const listingOfJob = async (job: JobReader, options: ListOptions): Promis
     : await new Reading(job, options).addEnded(mentioning);
   await reading.addOpen();
   const { builder, rows, states } = reading;
-  const listing = builder.finish(fields, roots, republished);
-  const isWhole = !skipsDone && mentioning === undefined && !rows.omitted.has('lastLines');
+  const digests = reading.digests.length === 0 ? null : ledgerDigests(reading.digests);
+  const { parts } = builder.finish(fields, roots, republished);
+  const listing = new Listing({ ...parts, ...(digests && { digests }) });
+  const isWhole = !skipsDone && digests !== null && !rows.omitted.has('lastLines');
   // Without a new transaction, a record can still be published, and a running item can lose its master.
   const isFinal =
     republished.size === 0 &&
@@ -211,6 +217,7 @@ export const listingOfJob = async (job: JobReader, options: ListOptions): Promis
       outline,
       output: options.output,
       shards: reading.ends,
+      digests,
       fields: !rows.omitted.has('fields'),
       unfinished: unfinished || states.length === 0,
     });

@@ -5,6 +5,7 @@ import type { ItemResult } from './item-result.ts';
 import { Namesakes, type Marks } from './namesakes.ts';
 import { samplesOf } from './samples.ts';
 import { mergeRuns, RowSorter, type Entry, type Run, type Status } from './sorted-rows.ts';
+import type { LedgerDigests } from '../../ledger/rules/state-digest.ts';
 import type { Publications } from '../../ledger/selection/published-names.ts';
 import type { Loss } from '../../ports/store.ts';
 
@@ -19,6 +20,8 @@ export interface ListingParts {
   readonly marks: Marks;
   readonly hasFields: boolean;
   readonly samples?: readonly ItemResult[];
+  /** Of the ledger that the rows were read from. Absent unless they include every ended item. */
+  readonly digests?: LedgerDigests;
   /** Present if the rows were read without a ledger. */
   readonly unrecorded?: {
     readonly lost: ReadonlyMap<string, Loss>;

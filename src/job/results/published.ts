@@ -28,12 +28,15 @@ export const latestOf = <Found extends Pick<TabledResult, 'result'>, Kept>(
   return latest;
 };
 
-/** Null if the file is absent, or is not a whole record. */
-export const readResultFile = (output: TableFiles, path: string): Result | null => {
-  const bytes = output.readFresh(path, RESULT_BYTES_MAX);
+/** Null unless the bytes are a whole record. */
+export const resultIn = (bytes: Uint8Array | null): Result | null => {
   const opened = bytes === null ? null : openResult(bytes);
   return opened?.ok === true ? opened.value : null;
 };
+
+/** Null if the file is absent, or is not a whole record. */
+export const readResultFile = (output: TableFiles, path: string): Result | null =>
+  resultIn(output.readFresh(path, RESULT_BYTES_MAX));
 
 const RECORD_NAME = /^[0-9a-f]{64}\.json$/;
 

@@ -1,12 +1,18 @@
 /** Reads the full record of an item: the command's output and the files that it left. */
 import { dirname } from 'node:path';
 import { openForReading } from '../../fs/open.ts';
+import { readWholeFile } from '../../fs/read.ts';
 import type { EndedItem } from '../../ledger/shard/follower.ts';
 import type { SharedDirectory } from '../../ports/directory.ts';
 import { outputLayout, StageLayout } from '../../records/output-layout.ts';
-import { parseInlineResult, stagedOf, type Result } from '../../records/result.ts';
+import {
+  parseInlineResult,
+  RESULT_BYTES_MAX,
+  stagedOf,
+  type Result,
+} from '../../records/result.ts';
 import { TableIndex, type TableFiles, type TableLine } from './table-index.ts';
-import { latestOf, readResultFile } from './published.ts';
+import { latestOf, readResultFile, resultIn } from './published.ts';
 import type { ItemResult } from './item-result.ts';
 
 type Output = TableFiles & Pick<SharedDirectory, 'examine' | 'hostPath'>;
@@ -15,6 +21,9 @@ type Attempt = Pick<EndedItem, 'epoch' | 'item' | 'token'>;
 
 const fileOf = ({ item }: Attempt, status: Status): string =>
   status === 'done' ? outputLayout.result(item) : outputLayout.failure(item);
+
+const isOf = ({ epoch, token }: Attempt, record: Result | null): boolean =>
+  record?.epoch === epoch && record.token === token;
 
 export class ResultRecords {
   readonly #output: Output;
@@ -82,6 +91,13 @@ export class ResultRecords {
     return this.#inTables(attempt, 'done');
   }
 
+  /** The record in the file of a done item, read without blocking. Null unless it is of this attempt. */
+  async readFile(attempt: Attempt): Promise<Result | null> {
+    const path = this.#output.hostPath(fileOf(attempt, 'done'));
+    const record = resultIn(await readWholeFile(path, RESULT_BYTES_MAX));
+    return isOf(attempt, record) ? record : null;
+  }
+
   /** Whether all contents that the record names are in `files/`. */
   isPublished(record: Result): boolean {
     return stagedOf(record).every(({ sha256 }) => this.#isVisible(outputLayout.file(sha256)));
@@ -122,9 +138,9 @@ export class ResultRecords {
     return null;
   }
 
-  #inFile({ epoch, token }: Attempt, path: string): Result | null {
+  #inFile(attempt: Attempt, path: string): Result | null {
     const record = readResultFile(this.#output, path);
-    return record?.epoch === epoch && record.token === token ? record : null;
+    return isOf(attempt, record) ? record : null;
   }
 
   #inFiles(attempt: Attempt, status: Status): Result | null {

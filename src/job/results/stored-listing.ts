@@ -5,13 +5,23 @@
  *   contents      compressed JSON: the marks, the samples, and the sizes of each run's blocks
  *   blocks        of all runs, as sorted-rows.ts makes them
  *
- * The file is used only while no shard has a later transaction and the output has the same names,
- * and only if all its bytes fit their digest. A failure to read or to write it is no error.
+ * The file is used only while the log has these transactions, the items have the same states
+ * (ledger/rules/state-digest.ts) and the output has the same names, and only if all its bytes fit
+ * their digest. So it outlasts a run that has nothing to do. A failure to read or to write it is no error.
  */
 import { createHash } from 'node:crypto';
 import { readdirSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { deflateRawSync, inflateRawSync } from 'node:zlib';
+import { readerContext, recoverShards } from '../../ledger/reader.ts';
+import {
+  ledgerDigests,
+  shardDigests,
+  type LedgerDigests,
+  type ShardDigests,
+} from '../../ledger/rules/state-digest.ts';
+import { readJob } from '../../ledger/selection/job-record.ts';
+import { ShardReader } from '../../ledger/shard/reader.ts';
 import { listInJob } from '../../ledger/selection/selections.ts';
 import { contentDigest } from '../../records/content.ts';
 import { openRecord, sealedDigest, sealRecord } from '../../records/envelope.ts';
@@ -69,23 +79,44 @@ const namesDigest = (output: string): string => {
   return digest.digest('hex');
 };
 
-const basisOf = ({ roots, outline, output }: Scope): string =>
-  contentDigest(Buffer.from(JSON.stringify([ROW_KEYS, roots, outline, namesDigest(output)])));
+const basisOf = ({ roots, outline, output }: Scope, { items }: LedgerDigests): string =>
+  contentDigest(
+    Buffer.from(JSON.stringify([ROW_KEYS, items, roots, outline, namesDigest(output)])),
+  );
 
-const isUnchanged = ({ directory, view }: JobReader, shards: StoredListing['shards']): boolean =>
+/** False also if the log was put back from a copy, where the same attempts may have ended otherwise. */
+const isInLog = ({ directory, view }: JobReader, shards: StoredListing['shards']): boolean =>
   shards.every(({ segment, number, last }, shard) => {
     const folder = layout.segment(view.epoch, shard, segment);
-    const names = directory.listFresh(folder);
-    if (names === null || highestNumber(names, TRANSACTION_NAME) > number) return false;
+    if (directory.listFresh(folder) === null) return false;
     // The name of a segment is random, so it identifies the transaction before it.
     if (number < segmentStart(segment)) return true;
     const bytes = directory.readFresh(`${folder}/${number}.json`, TRANSACTION_BYTES_MAX);
     return bytes !== null && sealedDigest(bytes) === last;
   });
 
+const isLatest = (job: JobReader, shards: StoredListing['shards']): boolean =>
+  shards.every(({ segment, number }, shard) => {
+    const names = job.directory.listFresh(layout.segment(job.view.epoch, shard, segment));
+    return names !== null && highestNumber(names, TRANSACTION_NAME) <= number;
+  });
+
 const ignoreFailure = (error: unknown): null => {
   if (isFlockstepError(error)) return null;
   throw error;
+};
+
+/** Holds one shard at a time, because a whole ledger takes more memory than its listing. */
+const readDigests = async ({ ports, view: { epoch } }: JobReader): Promise<LedgerDigests> => {
+  const options = { epoch, shards: (await readJob(ports, epoch)).shards, summariesUntil: Infinity };
+  const digestsOf = async (shard: number): Promise<ShardDigests> => {
+    const reader = new ShardReader(readerContext(options, ports), shard);
+    await recoverShards([reader], options, ports);
+    return shardDigests(reader.state);
+  };
+  const shards: ShardDigests[] = [];
+  while (shards.length < options.shards) shards.push(await digestsOf(shards.length));
+  return ledgerDigests(shards);
 };
 
 const read = async (job: JobReader, needed: Scope): Promise<Listing | null> => {
@@ -99,7 +130,9 @@ const read = async (job: JobReader, needed: Scope): Promise<Listing | null> => {
   if (!opened.ok) return null;
   const { basis, fields, unfinished, shards, contentsBytes, sha256 } = opened.value;
   if ((needed.fields && !fields) || (needed.unfinished && !unfinished)) return null;
-  if (!isUnchanged(job, shards) || basis !== basisOf(needed)) return null;
+  if (!isInLog(job, shards)) return null;
+  const digests = await readDigests(job);
+  if (basis !== basisOf(needed, digests)) return null;
   const body = directory.readPart(path, line.length, SNAPSHOT_BYTES_MAX);
   if (body === null || contentDigest(body) !== sha256) return null;
   let offset = 0;
@@ -107,14 +140,14 @@ const read = async (job: JobReader, needed: Scope): Promise<Listing | null> => {
   const contents = JSON.parse(inflateRawSync(take(contentsBytes)).toString()) as Contents;
   const runs = contents.runs.map(({ status, sizes }) => ({ status, blocks: sizes.map(take) }));
   const samples = contents.samples.map((row) => (needed.fields ? row : { ...row, fields: [] }));
-  return new Listing({ marks: contents.marks, runs, samples, hasFields: needed.fields });
+  return new Listing({ marks: contents.marks, runs, samples, hasFields: needed.fields, digests });
 };
 
 /** Null unless a listing is stored that is whole, up to date and has what is needed. */
 export const readStoredListing = (job: JobReader, needed: Scope): Promise<Listing | null> =>
   read(job, needed).catch(ignoreFailure);
 
-type Basis = Scope & Pick<StoredListing, 'shards'>;
+type Basis = Scope & Pick<StoredListing, 'shards'> & { readonly digests: LedgerDigests };
 
 /** Writes group by group, because one buffer for the whole file would double the memory of the rows. */
 const replaceWith = async (
@@ -137,7 +170,7 @@ const store = async (job: JobReader, listing: Listing, about: Basis): Promise<vo
   const { shards } = about;
   // The owner of the job may be unable to remove what another user creates in it.
   const isOwn = statSync(directory.root, { throwIfNoEntry: false })?.uid === process.geteuid?.();
-  if (!isOwn || !isUnchanged(job, shards)) return;
+  if (!isOwn || !isLatest(job, shards)) return;
   const { runs, marks } = listing.parts;
   const contents: Contents = {
     marks,
@@ -150,7 +183,7 @@ const store = async (job: JobReader, listing: Listing, about: Basis): Promise<vo
   for (const part of groups.flat()) sum.update(part);
   const header = sealRecord({
     schema: STORED_LISTING.schema,
-    basis: basisOf(about),
+    basis: basisOf(about, about.digests),
     fields: about.fields,
     unfinished: about.unfinished,
     shards,
@@ -158,7 +191,7 @@ const store = async (job: JobReader, listing: Listing, about: Basis): Promise<vo
     sha256: sum.digest('hex'),
   });
   // Making the samples takes seconds, and a job that was removed meanwhile must not reappear.
-  if (!isUnchanged(job, shards)) return;
+  if (!isLatest(job, shards)) return;
   await directory.makeDirectory(dirname(layout.listing(view.epoch)));
   await replaceWith(job, layout.listing(view.epoch), [[header], ...groups]);
 };

@@ -184,13 +184,15 @@ export class CallFiles {
   }
 }
 
+export const hasCalls = (output: string): boolean => existsNow(join(output, PYTHON_FOLDER));
+
 /** The done calls whose files have changed. Only their script can tell whether their code has. */
 export const readCallVerdicts = async (
   output: string | null,
   states: readonly ShardState[],
 ): Promise<Verdicts> => {
   const verdicts = new Map<string, Verdict>();
-  if (output === null || !existsNow(join(output, PYTHON_FOLDER))) return verdicts;
+  if (output === null || !hasCalls(output)) return verdicts;
   const files = new CallFiles(output, () => states);
   for (const { item, token, fields } of files.doneCalls()) {
     const edited = [...files.changedInputs(fields), ...files.changedOutputs(item, fields)];

@@ -4,6 +4,9 @@
  * many entries; an entry is the key of an attempt and the beginning of each of its paths.
  *
  * An entry stays true for ever. A missing or damaged one only costs the read of a record.
+ *
+ * An empty file `whole-<digest>` says that a search has found no loss. The digest covers the done
+ * attempts, the names in the store and the files of the index, so a change to any of them voids it.
  */
 import { hash, randomBytes } from 'node:crypto';
 import { basename, dirname } from 'node:path';
@@ -18,11 +21,27 @@ import { attemptKey, shortKey } from './short-keys.ts';
 /** Fewer records take less time to read than their directories take to list. */
 const ENTRIES_PER_LINE = 256;
 
+const WHOLE = 'whole-';
+
 const checksumOf = (text: string): string => shortKey(hash('sha256', text));
 
 const ignoreFailure = (error: unknown): void => {
   if (!isFlockstepError(error)) throw error;
 };
+
+export interface IndexFiles {
+  readonly parts: readonly string[];
+  readonly marks: readonly string[];
+}
+
+/** The digests of the done attempts and of the store's names. */
+type SearchBasis = Readonly<Record<'attempts' | 'store', string>>;
+
+const markOf = (parts: readonly string[], { attempts, store }: SearchBasis): string =>
+  WHOLE + hash('sha256', JSON.stringify([parts, attempts, store]));
+
+export const isMarkedWhole = ({ parts, marks }: IndexFiles, basis: SearchBasis): boolean =>
+  marks.includes(markOf(parts, basis));
 
 export class ContentIndex {
   private readonly directory: SharedDirectory;
@@ -30,6 +49,7 @@ export class ContentIndex {
   private readonly folder: string;
   private readonly name = randomBytes(8).toString('hex');
   private readonly unwritten: string[] = [];
+  private hasWritten = false;
 
   constructor(directory: SharedDirectory, epoch: string) {
     this.directory = directory;
@@ -54,10 +74,36 @@ export class ContentIndex {
       `${folder}/${this.name}`,
       Buffer.from(`${checksumOf(entries)}:${entries}\n`),
     );
+    this.hasWritten = true;
   }
 
-  *entries(): Generator<{ readonly key: string; readonly paths: readonly string[] }> {
-    for (const name of this.directory.listFresh(this.folder) ?? []) {
+  /** The files of the index as they are now. */
+  list(): IndexFiles {
+    const names = this.directory.listFresh(this.folder) ?? [];
+    return {
+      parts: names.filter((name) => !name.startsWith(WHOLE)),
+      marks: names.filter((name) => name.startsWith(WHOLE)),
+    };
+  }
+
+  /** `used` are the files as the search has found them, so that a `discard` since then voids the mark. */
+  async markWhole(used: IndexFiles, basis: SearchBasis): Promise<void> {
+    const { directory, folder } = this;
+    const parts = [...new Set([...used.parts, ...(this.hasWritten ? [this.name] : [])])].sort();
+    // A job without an index is so small that each search can read its records.
+    if (parts.length === 0) return;
+    try {
+      for (const name of used.marks) await directory.remove(`${folder}/${name}`);
+      await directory.append(`${folder}/${markOf(parts, basis)}`, new Uint8Array());
+    } catch (error) {
+      ignoreFailure(error);
+    }
+  }
+
+  *entries({
+    parts,
+  }: IndexFiles): Generator<{ readonly key: string; readonly paths: readonly string[] }> {
+    for (const name of parts) {
       const reading = this.directory.examine(`${this.folder}/${name}`, SNAPSHOT_BYTES_MAX);
       for (const line of reading.kind === 'bytes' ? linesOfTable(reading.bytes) : []) {
         const [checksum, entries] = Buffer.from(line).toString('latin1').trimEnd().split(':');

@@ -7,21 +7,25 @@ import { hashFile } from '../../fs/content.ts';
 import { namedFileNow } from '../../inputs/named-files.ts';
 import { finishedState, type FinishedState } from '../../ledger/rules/finished.ts';
 import { shardOf, type ShardState } from '../../ledger/rules/ledger.ts';
-import { jobRoundOf } from '../../ledger/rules/rounds.ts';
+import { jobRoundOf, type RoundRequest } from '../../ledger/rules/rounds.ts';
 import { changesIn, countsOf, type Change } from '../../ledger/rules/summary.ts';
 import { finishedItems, lostText } from '../../ledger/selection/lost-items.ts';
 import { readAllRounds } from '../../ledger/selection/rounds.ts';
-import { readVerdicts } from '../../ledger/selection/verdicts.ts';
+import { isMarked, readVerdicts } from '../../ledger/selection/verdicts.ts';
 import type { LostAttempts } from '../../ports/store.ts';
 import { isWorkerCommand } from '../../records/items/python-call.ts';
 import type { Program } from '../../records/record-kinds.ts';
 import type { JobReader } from '../open.ts';
 import { realStore } from './store-port.ts';
 import { statSync } from 'node:fs';
+import { resolve } from 'node:path';
 import { REPLACED } from './losses.ts';
 import { isSelected } from '../../ledger/rules/selection.ts';
 import type { ItemResult } from '../results/item-result.ts';
-import { readCallVerdicts } from './call-files.ts';
+import type { Listing } from '../results/listing.ts';
+import { hasCalls, readCallVerdicts } from './call-files.ts';
+import { ContentIndex, isMarkedWhole } from './content-index.ts';
+import { listStore } from './store-names.ts';
 import { workingDirectoryOfJob } from '../stored-line.ts';
 
 export interface ItemStates {
@@ -63,6 +67,25 @@ export const readLostText = async (
   );
 };
 
+type PathOf = (name: string) => string;
+
+const pathsOf = (job: JobReader, workingDirectory = '.'): PathOf => {
+  const base = workingDirectoryOfJob(job) ?? workingDirectory;
+  return (name) => (name.startsWith('/') ? name : `${base}/${name}`);
+};
+
+/** The rounds of the job, and a last one with the programs as they are now. */
+const roundsNow = async (job: JobReader, pathOf: PathOf): Promise<RoundRequest[]> => {
+  const recorded = await readAllRounds(job.ports, job.view.epoch);
+  // A call does not depend on its worker's command, which changes with a move or an upgrade.
+  const stored = isWorkerCommand(recorded.at(-1)?.command ?? '') ? [] : recorded;
+  const last = stored.at(-1);
+  const programs = await Promise.all(
+    (last?.programs ?? []).map((each) => programNow(each, pathOf(each.name))),
+  );
+  return last === undefined ? [] : [...stored, { ...last, programs, rerun: null }];
+};
+
 /**
  * The job must have a ledger. Without `output`, no item is lost or freed. `workingDirectory` counts if
  * the job has not stored its own.
@@ -72,17 +95,9 @@ export const readItemStates = async (
   output: string | null,
   { workingDirectory = '.', extendsIndex = false } = {},
 ): Promise<ItemStates> => {
-  const { ports, view } = job;
-  const recorded = await readAllRounds(ports, view.epoch);
-  // A call does not depend on its worker's command, which changes with a move or an upgrade.
-  const stored = isWorkerCommand(recorded.at(-1)?.command ?? '') ? [] : recorded;
-  const last = stored.at(-1);
-  const base = workingDirectoryOfJob(job) ?? workingDirectory;
-  const pathOf = (name: string): string => (name.startsWith('/') ? name : `${base}/${name}`);
-  const programs = await Promise.all(
-    (last?.programs ?? []).map((each) => programNow(each, pathOf(each.name))),
-  );
-  const rounds = last === undefined ? [] : [...stored, { ...last, programs, rerun: null }];
+  const { ports } = job;
+  const pathOf = pathsOf(job, workingDirectory);
+  const rounds = await roundsNow(job, pathOf);
   const round = jobRoundOf(rounds);
   const { states, shards } = await job.ledger();
   const verdicts = await readVerdicts(ports, states, {
@@ -112,14 +127,34 @@ export const readItemStates = async (
 /** Like a stored listing, the index is worth its files only for a large job, and only its owner writes it. */
 const INDEXED_ITEMS_MIN = 20_000;
 
+/**
+ * Whether the done items with this digest are known to be up to date without the ledger, which takes
+ * more memory than all else. The files of single items and calls can only be compared one by one.
+ */
+const isKnownUpToDate = async (
+  job: JobReader,
+  output: string,
+  attempts: string,
+): Promise<boolean> => {
+  const { ports, view } = job;
+  const files = new ContentIndex(job.directory, view.epoch).list();
+  if (files.marks.length === 0 || hasCalls(output) || (await isMarked(ports, view.epoch)))
+    return false;
+  if (jobRoundOf(await roundsNow(job, pathsOf(job))).changes.size > 0) return false;
+  const store = await listStore(resolve(output));
+  return store !== null && isMarkedWhole(files, { attempts, store });
+};
+
 /** Resolves to a function that gives a row its state, or to null if every row is up to date. */
 export const stateMarker = async (
   job: JobReader | null,
-  output: string,
+  { output, listing }: { readonly output: string; readonly listing: Listing },
   /** Why the steps before the job make its current results outdated. */
   earlier?: string,
 ): Promise<((row: ItemResult) => ItemResult) | null> => {
   if (job === null) return null;
+  const attempts = earlier === undefined ? listing.parts.digests?.attempts : undefined;
+  if (attempts !== undefined && (await isKnownUpToDate(job, output, attempts))) return null;
   const isLarge = countsOf((await job.ledger()).states).done >= INDEXED_ITEMS_MIN;
   const extendsIndex = isLarge && statSync(job.directory.root).uid === process.geteuid?.();
   const states = await readItemStates(job, output, { extendsIndex });

@@ -4,7 +4,7 @@ import type { StorePort } from '../../ports/store.ts';
 import { outputLayout } from '../../records/output-layout.ts';
 import type { LogPorts } from '../../steering/log.ts';
 import { ContentIndex } from './content-index.ts';
-import { Losses } from './losses.ts';
+import { findLosses } from './loss-search.ts';
 import { endRemoval } from './removal-fence.ts';
 
 export const realStore = (
@@ -13,7 +13,8 @@ export const realStore = (
   { extendsIndex = false } = {},
 ): StorePort => ({
   findLosses: (epoch, items) =>
-    new Losses(output).among(items, {
+    findLosses(items, {
+      output,
       epoch,
       index: new ContentIndex(directory, epoch),
       extendsIndex,

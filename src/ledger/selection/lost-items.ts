@@ -1,21 +1,26 @@
 /** Chooses the items whose stored results are checked, and names those that are lost. */
-import type { ItemEntries, LostAttempts } from '../../ports/store.ts';
+import type { FinishedItems, ItemEntries, LostAttempts } from '../../ports/store.ts';
 import { plural, printable } from '../../words/words.ts';
 import { searchEnded } from '../ended-items.ts';
 import { shardOf, type ShardState } from '../rules/ledger.ts';
 import { isSelected } from '../rules/selection.ts';
+import { attemptsDigest } from '../rules/state-digest.ts';
 import type { LedgerPorts } from '../types.ts';
 
 const NAMES_SHOWN = 3;
 
 /** Omits items that finish during the pass, so that it ends beside a quick job. */
-export function* finishedItems(states: readonly ShardState[]): ItemEntries {
+function* doneItems(states: readonly ShardState[]): ItemEntries {
   const counts = states.map(({ items }) => items.done.count);
-  for (const [shard, { items }] of states.entries()) {
-    yield* [...items.failures()];
+  for (const [shard, { items }] of states.entries())
     yield* items.doneWhere((entry) => entry < (counts[shard] ?? 0));
-  }
 }
+
+export const finishedItems = (states: readonly ShardState[]): FinishedItems => ({
+  failed: () => states.flatMap(({ items }) => [...items.failures()]),
+  done: () => doneItems(states),
+  digest: () => attemptsDigest(states),
+});
 
 /** Such as "2 results are lost: ann (its file calls is missing), …". Null if the selection has none. */
 export const lostText = (

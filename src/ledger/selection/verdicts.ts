@@ -45,7 +45,7 @@ export const markVersions = async (
   epoch: string,
 ): Promise<void> => withRetry(directory, () => directory.makeDirectory(layout.versionsMark(epoch)));
 
-const isMarked = async ({ directory }: Ports, epoch: string): Promise<boolean> => {
+export const isMarked = async ({ directory }: Ports, epoch: string): Promise<boolean> => {
   const folder = layout.rounds(epoch);
   const names = (await withRetry(directory, () => directory.listFresh(folder))) ?? [];
   return names.some((name) => `${folder}/${name}` === layout.versionsMark(epoch));

@@ -1,0 +1,109 @@
+/**
+ * Digests that tell whether data which was derived from a ledger still fits it. A run that only selects
+ * the same items again changes none of them. They guard against accidents, not against forgery.
+ *
+ * Each is a sum over the items, because the order of the rows depends on the files that a reader has loaded.
+ */
+import { hash } from 'node:crypto';
+import { RECORD_BYTES, STORED_ROW_BYTES } from './done-table.ts';
+import type { ShardState } from './ledger.ts';
+import { MARK_BYTES } from './row-mark.ts';
+import { isSelected } from './selection.ts';
+
+export interface LedgerDigests {
+  /** Of the attempts by which items are done. */
+  readonly attempts: string;
+  /** Of the state of every item, and of whether it is in the selection. */
+  readonly items: string;
+}
+
+export interface ShardDigests extends LedgerDigests, Pick<ShardState, 'selection'> {}
+
+const MARK_AT = STORED_ROW_BYTES - MARK_BYTES;
+/** Stands for the number of the present selection, which each run raises. */
+const PRESENT = -1;
+
+const mix = (state: number, word: number, factor: number): number => {
+  const product = Math.imul(state ^ word, factor);
+  return product ^ (product >>> 15);
+};
+const [LOW_FACTOR, HIGH_FACTOR] = [0x9e37_79b1, 0x85eb_ca6b];
+
+/** A sum of 64-bit hashes, as two halves. */
+class Sum {
+  low = 0;
+  high = 0;
+
+  add(low: number, high: number): void {
+    this.low = (this.low + low) | 0;
+    this.high = (this.high + high) | 0;
+  }
+}
+
+const sumsOfDone = ({ items, selection }: ShardState): Record<keyof LedgerDigests, Sum> => {
+  const { done } = items;
+  const rows = done.capture();
+  const row = new DataView(new ArrayBuffer(STORED_ROW_BYTES + RECORD_BYTES));
+  const sums = { attempts: new Sum(), items: new Sum() };
+  for (let entry = 0; entry < done.count; entry++) {
+    rows.store(entry, row, 0);
+    // A summary omits superseded rows.
+    if (done.items < done.count && done.findKey(row, 0) !== entry) continue;
+    const end = rows.hasRecord(entry) ? row.byteLength : MARK_AT;
+    let low = 0;
+    let high = 0;
+    for (let at = 0; at < end; at += at + 4 === MARK_AT ? 4 + MARK_BYTES : 4) {
+      low = mix(low, row.getInt32(at), LOW_FACTOR);
+      high = mix(high, row.getInt32(at), HIGH_FACTOR);
+    }
+    sums.attempts.add(low, high);
+    const marked = row.getUint32(MARK_AT);
+    const word = marked >= selection ? PRESENT : marked;
+    sums.items.add(mix(low, word, LOW_FACTOR), mix(high, word, HIGH_FACTOR));
+  }
+  return sums;
+};
+
+/** The items that are not done, in a shard without pending or held items. */
+const sumOfOthers = ({ items, failed, withdrawn, setAside, selection }: ShardState): Sum => {
+  const sum = new Sum();
+  for (const index of [failed, withdrawn, setAside])
+    for (const item of index) {
+      const { selection: named = 0, ...state } = items.get(item) ?? {};
+      const word = isSelected({ selection: named }, selection) ? PRESENT : named;
+      const digest = hash('sha256', JSON.stringify([item, word, state]), 'buffer');
+      sum.add(digest.readInt32BE(0), digest.readInt32BE(4));
+    }
+  return sum;
+};
+
+/** An item that runs again keeps its row, so only the count shows that it is no longer done. */
+const attemptsText = ({ items }: ShardState, sum: Sum): string =>
+  JSON.stringify([items.size - items.notDone, sum]);
+
+/** A shard with open items changes with the next run anyway, so its last transaction stands for them. */
+export const shardDigests = (state: ShardState): ShardDigests => {
+  const { pending, leased, committing, selection, last } = state;
+  const sums = sumsOfDone(state);
+  const isOpen = pending.size + leased.size + committing.size > 0;
+  return {
+    selection,
+    attempts: attemptsText(state, sums.attempts),
+    items: isOpen ? last : JSON.stringify([sums.items, sumOfOthers(state)]),
+  };
+};
+
+const digestOf = (parts: readonly unknown[]): string => hash('sha256', JSON.stringify(parts));
+
+/** A shard that a new run has not reached yet has another present selection than the others. */
+export const ledgerDigests = (shards: readonly ShardDigests[]): LedgerDigests => {
+  const newest = Math.max(...shards.map(({ selection }) => selection));
+  return {
+    attempts: digestOf(shards.map(({ attempts }) => attempts)),
+    items: digestOf(shards.map(({ items, selection }) => [items, newest - selection])),
+  };
+};
+
+/** The `attempts` of `ledgerDigests`, without decoding any item. */
+export const attemptsDigest = (states: readonly ShardState[]): string =>
+  digestOf(states.map((state) => attemptsText(state, sumsOfDone(state).attempts)));
