@@ -17,6 +17,7 @@ export const EXCEPTIONS: Readonly<Record<string, TestSet>> = {
   'model/takeover': 'quick',
   'process/calls': 'quick',
   'process/cli': 'quick',
+  'process/demonstration': 'quick',
   'process/library': 'quick',
   'tidy/python': 'ci',
   'unit/examples': 'ci',
