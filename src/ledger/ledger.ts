@@ -101,6 +101,7 @@ export class Ledger {
       lockTimeoutMs: options.lockTimeoutMs ?? LOCK_TIMEOUT_MS,
       visibilityPatienceMs: options.visibilityPatienceMs ?? VISIBILITY_TIMEOUT_MS,
       counters: this.counters,
+      summariesUntil: Infinity,
       batchDelay: (queued) =>
         queued.every(({ request }) => isBatchable(request, options)) ? this.batch.wait() : null,
       halted: () => this.#freezes.size > 0 || this.#end !== null,
@@ -157,6 +158,7 @@ export class Ledger {
       const isDeferred = isNew || isFollower(this.#rank);
       for (const log of this.#logs)
         await log.recover(origin, isDeferred && !this.owners.isOwn(log.state.shard));
+      for (const { state } of this.#logs) this.claims.waits.noteSnapshot(state);
       if (isNew || !isDeferred)
         this.addedInputs.begin(this.#members.has(origin) ? 0 : this.inputs.count);
     } catch (error) {

@@ -65,6 +65,8 @@ export interface LedgerOptions extends LedgerView {
   readonly stretchBytes?: number;
   /** The least number of items that are not done, in all shards, for a snapshot with packs. */
   readonly packedItemsMin?: number;
+  /** The least number of items in a job whose runs select finished items with `keep`. */
+  readonly keptItemsMin?: number;
   /** While this is false, requests that end an attempt wait, and the others pass them [P-194]. */
   readonly mayPublish?: () => boolean;
   /** The current batching delay for results. */

@@ -54,6 +54,8 @@ export type ScanEntry =
   | {
       readonly kind: 'refused';
       readonly name: string;
+      /** Only in a scan with `only`, for a file of a directory. It decides the file's share. */
+      readonly origin?: string;
       readonly reason: 'unreadable' | 'too-large' | 'not-a-file';
       readonly text: string;
     };
@@ -74,8 +76,11 @@ export interface ScanShare {
     readonly count: number;
     readonly has: (name: string, origin?: string) => boolean;
   };
-  /** Adds the inputs that were yielded so far to the job. A slow scan calls it, so that work begins. */
-  readonly flush?: () => Promise<void>;
+  /**
+   * Adds the inputs that were yielded so far to the job. A slow scan calls it, so that work begins.
+   * The finished ones wait for the end of the scan, or for `all`, which a scan passes before it waits for more.
+   */
+  readonly flush?: (what?: 'all') => Promise<void>;
   /** Other masters may be reading the same inputs now. */
   readonly overlaps?: boolean;
   /** Retries a step whose file operations fail transiently. Default: no retries. */
@@ -210,7 +215,7 @@ export interface InputPort {
   enterJob?(job: EnteredJob): void;
   /**
    * Yields the inputs of this master's share. The files of a directory are divided among the ranks
-   * by the digests of their names (records/items/input-share.ts). Rank 0 reads a list file or
+   * by the digests of their origins (records/items/input-share.ts). Rank 0 reads a list file or
    * standard input, and copies into the state root the files that other masters may not see. Only
    * the large files of a list file are divided. Hidden names and flockstep's own files are skipped.
    *

@@ -1,7 +1,13 @@
 /** The additions to format 5 that this release understands (docs/reference/file-formats.md#capabilities). */
 import { layout } from './layout.ts';
 
-const CAPABILITIES = ['freed-results', 'packed-items', 'pipelines', 'sources'] as const;
+const CAPABILITIES = [
+  'freed-results',
+  'kept-items',
+  'packed-items',
+  'pipelines',
+  'sources',
+] as const;
 
 export const isCapability = (name: string): boolean => CAPABILITIES.some((each) => each === name);
 

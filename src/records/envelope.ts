@@ -10,7 +10,7 @@
  * not prove authenticity.
  *
  * Any record may list capabilities in `requires`, and may then have keys and values that its schema
- * lacks. This release has no capability, so it refuses such a record like an unknown version.
+ * lacks. A record that does not fit its schema for that reason is refused like an unknown version.
  */
 import { createHash, hash } from 'node:crypto';
 import { readableVersions } from './legacy/versions.ts';

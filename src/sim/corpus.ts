@@ -16,7 +16,7 @@ import type {
 import { retryOutcome } from '../ports/retry-policy.ts';
 import { momentaryErrnoIn } from '../records/file-failure.ts';
 import { contentDigest } from '../records/content.ts';
-import { rankOfName } from '../records/items/input-share.ts';
+import { rankOfOrigin } from '../records/items/input-share.ts';
 import { layout } from '../records/layout.ts';
 import { ITEM_BYTES_MAX_DEFAULT, OUTPUT_FILES_MAX_DEFAULT } from '../records/limits.ts';
 import type { ProcessContext } from './context.ts';
@@ -110,7 +110,7 @@ export class SimulatedCorpus extends ResultStore implements CorpusPort {
     const names = await persist(async () => [...this.walk(this.input, '')]);
     for (const name of names) {
       share.listed?.(name);
-      if (only !== undefined ? !only(name) : rankOfName(name, size) !== rank) continue;
+      if (only !== undefined ? !only(name) : rankOfOrigin(name, size) !== rank) continue;
       await this.context.pass(`scan ${name}`);
       const entry = await outlast(async () => {
         let found = this.scanFile(name);
@@ -119,7 +119,8 @@ export class SimulatedCorpus extends ResultStore implements CorpusPort {
           found = this.scanFile(name);
         return found;
       });
-      if (entry !== null) yield entry;
+      if (entry?.kind === 'refused' && only !== undefined) yield { ...entry, origin: name };
+      else if (entry !== null) yield entry;
       else share.listed?.(name);
     }
   }

@@ -68,7 +68,7 @@ export class StepScan {
     const product = new Product(step, rows && inputsAmong(rows));
     for await (const _ of follow(this.earlier, this.context)) {
       yield* this.offerNews(product);
-      await share.flush?.();
+      await share.flush?.('all');
     }
     if (share.signal?.aborted === true) return null;
     const read = await this.conclude();
@@ -76,7 +76,7 @@ export class StepScan {
     const groups = step.gathers ? this.completeGroups(matches) : null;
     for (const group of groups ?? [])
       yield* this.offer(await persist(() => itemOfGroup(group, this.labels, place)), product);
-    await share.flush?.();
+    await share.flush?.('all');
     const expected = (groups ?? matches).length * product.factor;
     if (place !== null && ((await job?.countSelected?.()) ?? 0) > expected) {
       const names = step.from.map(({ name }) => name).join(' or ');

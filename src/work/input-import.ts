@@ -18,7 +18,12 @@ import { MASTERS_INLINE_MAX, REFUSED_INPUTS_LISTED } from '../records/limits.ts'
 import { isFaultInjected } from '../records/fault-points.ts';
 import type { CorpusPort } from '../ports/corpus.ts';
 import type { EnteredJob, FoundInput, ScanEntry, ScanShare } from '../ports/inputs.ts';
-import { TextsDigest, rankOfName, type ListingReport } from '../records/items/input-share.ts';
+import {
+  TextsDigest,
+  listingDigest,
+  rankOfRefusal,
+  type ListingReport,
+} from '../records/items/input-share.ts';
 import { shardOf } from '../ledger/rules/ledger.ts';
 import type { NewItem } from '../ledger/rules/requests.ts';
 import type { WorkCounters } from './attempt.ts';
@@ -110,6 +115,9 @@ export class InputImport {
   private readonly persist = async <T>(step: () => Promise<T>): Promise<T> =>
     withRetry(this.context.corpus, step);
 
+  private readonly flushForScan: NonNullable<ScanShare['flush']> = (what) =>
+    what === 'all' ? this.flushAll() : this.flush();
+
   constructor(context: ImportContext) {
     this.context = context;
     this.corrected = new CorrectedInputs(context.ledger.inputs);
@@ -189,7 +197,7 @@ export class InputImport {
   private async matchingListing({ rank, size }: Share): Promise<ListingReport | null> {
     const { ledger, clock, corpus } = this.context;
     const { signal } = this.ending;
-    const digest = new TextsDigest();
+    const digest = listingDigest();
     const nothing = { rank: 1, size: 1, only: () => false, persist: this.persist };
     for await (const entry of corpus.scan({ ...nothing, signal, listed: digest.add }))
       await this.take(entry);
@@ -220,16 +228,16 @@ export class InputImport {
     const { signal } = this.ending;
     const { persist } = this;
     const known = { count: ledger.inputs.count, has: () => false };
-    const digest = new TextsDigest();
+    const digest = listingDigest();
     const all = { rank: 0, size: 1, signal, only, known, persist, listed: digest.add };
-    for await (const entry of corpus.scan({ ...all, flush: () => this.flush(), overlaps: true })) {
+    for await (const entry of corpus.scan({ ...all, flush: this.flushForScan, overlaps: true })) {
       if (signal.aborted) return;
       // The master whose share holds this name has already reported the refusal.
       const isReported =
-        entry.kind === 'refused' && rankOfName(entry.name, share.size) !== share.rank;
+        entry.kind === 'refused' && rankOfRefusal(entry, share.size) !== share.rank;
       if (!isReported) await this.take(entry);
     }
-    await this.flush();
+    await this.flushAll();
     this.found += unlisted.size;
     this.isUncounted = (name) => !isKnown(name) && !taken.has(name);
     this.step({ kind: 'counting-began' });
@@ -270,13 +278,13 @@ export class InputImport {
       if (beforeScan !== undefined) await beforeScan(signal);
       while (this.wanted !== null && !signal.aborted) {
         const { rank, size } = this.wanted;
-        const digest = new TextsDigest();
+        const digest = listingDigest();
         const about = {
           signal,
           known: knownTo(ledger.inputs, ledger.addedInputs.before),
           persist: this.persist,
           listed: digest.add,
-          flush: () => this.flush(),
+          flush: this.flushForScan,
           overlaps: size === 1 && ledger.owners.masters > 1,
         };
         await this.scanShare({ rank, size, ...about });
@@ -322,7 +330,8 @@ export class InputImport {
       scan.rank = rank;
       scan.size = size;
     }
-    if (!scan.signal.aborted) await this.flush();
+    if (!scan.signal.aborted)
+      await this.flushAll(scan.size > 1 ? { rank: scan.rank, size: scan.size } : undefined);
   }
 
   private async take(entry: ScanEntry): Promise<void> {
@@ -353,13 +362,20 @@ export class InputImport {
     const items = this.batch.map(newItemOf);
     this.batch = [];
     if (items.length === 0) return;
-    for (const part of inWritingOrder(items, ledger, this.sharers)) {
+    for (const part of inWritingOrder(ledger.inputs.noteKept(items), ledger, this.sharers)) {
       const { added, again } = await ledger.add(part, this.ending.signal);
       counters.imported += added + again;
       this.added += added;
     }
     await this.removeFailures(await this.corrected.withdrawFailed(items));
     nudge();
+  }
+
+  /** Also selects the finished items, which costs least once all inputs of the share are found. */
+  private async flushAll(share?: Share): Promise<void> {
+    await this.flush();
+    await this.context.ledger.inputs.kept.write(share);
+    this.context.nudge();
   }
 
   private async removeFailures(withdrawn: readonly TakenLease[]): Promise<void> {
@@ -394,6 +410,7 @@ export class InputImport {
     const { ledger, clock, watchIdleMs } = this.context;
     this.firstPauseMs ??= clock.now();
     if (this.batch.length > 0) await this.flush();
+    await ledger.inputs.kept.write();
     if (this.isOpen) await this.rewritten.follow();
     // An idle import may be frozen at any moment, and then must not write.
     if (this.isOpen) await this.removeFailures(await this.rewritten.withdrawFailed());
@@ -421,7 +438,11 @@ export class InputImport {
  * moment. A master that wrote to all at once would hold their locks while it reads all their logs,
  * and no other master could claim an item meanwhile.
  */
-const inWritingOrder = (items: NewItem[], ledger: Ledger, sharers: number): NewItem[][] => {
+const inWritingOrder = (
+  items: readonly NewItem[],
+  ledger: Ledger,
+  sharers: number,
+): (readonly NewItem[])[] => {
   const { rank, masters } = ledger.owners;
   if (masters <= MASTERS_INLINE_MAX) return [items];
   const shards = ledger.states().length;

@@ -15,7 +15,14 @@ import { identityOf } from '../../src/records/items/item-input.ts';
 import { nameDigest } from '../../src/records/items/item-key.ts';
 import { placeOf } from '../../src/records/items/values.ts';
 import { History, SHARDS } from '../support/ledger-history.ts';
-import { EPOCH, incarnationOf, newItem, ORIGIN, World } from '../support/ledger-world.ts';
+import {
+  EPOCH,
+  incarnationOf,
+  newItem,
+  ORIGIN,
+  someResult,
+  World,
+} from '../support/ledger-world.ts';
 
 const { FLOCKSTEP_FIRST_SEED = 1, FLOCKSTEP_SEEDS, FLOCKSTEP_TEST_LONG } = process.env;
 const SEEDS = Number(FLOCKSTEP_SEEDS ?? (FLOCKSTEP_TEST_LONG === '1' ? 500 : 6));
@@ -125,6 +132,7 @@ const cancelFromOutside = async (history: History): Promise<void> => {
 
 test('every fast answer equals a full replay, after crashes and with summaries removed, stale or damaged', async (t) => {
   const totals = { deaths: 0, skipped: 0, retired: 0, checkpoints: 0 };
+  const kept = { done: 0, failed: 0, shared: 0, except: 0 };
   const first = Number(FLOCKSTEP_FIRST_SEED);
   for (let seed = first; seed < first + SEEDS; seed++)
     await t.test(`seed ${seed}`, async () => {
@@ -150,9 +158,13 @@ test('every fast answer equals a full replay, after crashes and with summaries r
         for (let search = 0; search < 6; search++) await assertSearches(history, states);
       }
       totals.retired += world.retired;
+      for (const replay of history.replays)
+        for (const key of ['done', 'failed', 'shared', 'except'] as const)
+          kept[key] += replay.kept[key];
     });
-  t.diagnostic(JSON.stringify(totals));
-  if (SEEDS >= 6) for (const [name, count] of Object.entries(totals)) assert.ok(count > 0, name);
+  t.diagnostic(JSON.stringify({ ...totals, ...kept }));
+  if (SEEDS >= 6)
+    for (const [name, count] of Object.entries({ ...totals, ...kept })) assert.ok(count > 0, name);
 });
 
 /** One run that adds each batch of items in a transaction, which gets a summary of its own. */
@@ -216,6 +228,32 @@ test('an import ends with one checkpoint, which counts only while it is whole an
   world.files.set(path, { bytes, born: 0 });
   world.files.delete([...world.files.keys()].find((each) => each.endsWith('/3.json')) ?? '');
   assert.deepEqual(await found(), { items: 1, replayed: 2 });
+});
+
+test('a master begins from the checkpoint, and writes none until many runs have kept the items', async () => {
+  const world = new World(1);
+  const items = Array.from({ length: 200 }, (_, index) => newItem(index));
+  const run = async (view: number): Promise<number> => {
+    const options = { view, selection: view, shards: 1, packedItemsMin: 0 };
+    const ledger = world.ledger({ incarnation: incarnationOf(view), ...options });
+    await ledger.recover();
+    ledger.compact(true);
+    await ledger.add(ledger.inputs.noteKept(items));
+    await ledger.inputs.kept.write();
+    const leases = await ledger.claim(items.length);
+    await Promise.all(leases.map((lease) => ledger.complete(lease, someResult)));
+    await ledger.add([newItem(1000 + view)]);
+    ledger.compact();
+    for (let turn = 0; turn < 50; turn++) await world.clock.sleep(0);
+    await ledger.stop();
+    return ledger.counters.transactionsRead;
+  };
+  await run(1);
+  const first = checkpointsIn(world);
+  assert.deepEqual([first.length, await run(2), checkpointsIn(world)], [1, 0, first]);
+  let view = 3;
+  while (view < 100 && checkpointsIn(world)[0] === first[0]) await run(view++);
+  assert.ok(view > 50 && view < 100, `the next checkpoint came before run ${view}`);
 });
 
 test('only a snapshot with packs needs the capability, and it makes the summaries before it go', async () => {

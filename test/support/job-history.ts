@@ -149,6 +149,7 @@ export class JobHistory {
       snapshotEvery: 4,
       stretchBytes: 3000,
       maxAttempts: 2,
+      keptItemsMin: 0,
       selection: this.selection,
     };
     this.ledger = this.world.ledger(
@@ -165,7 +166,10 @@ export class JobHistory {
     if (!isNewRun) return;
     this.versions[this.below(INPUTS)] = view;
     const inputs = this.versions.map((version, index) => inputOf(index, version));
-    await this.ledger.add(inputs.filter(() => this.world.chance(0.8)));
+    const named = inputs.filter(() => this.world.chance(0.8));
+    await this.ledger.add(this.ledger.inputs.noteKept(named));
+    // Otherwise a later step writes them, so that readers see the selection without them first.
+    if (this.world.chance(0.5)) await this.ledger.inputs.kept.write();
   }
 
   async step(): Promise<void> {
@@ -188,6 +192,7 @@ export class JobHistory {
     if (choice === 0) await ledger.inputs.submit({ kind: 'cancel', item, reason: 'cancelled' });
     else if (choice === 1) await ledger.inputs.submit({ kind: 'retry', item });
     else if (choice === 2) await ledger.add([inputOf(INPUTS - 1, this.below(4))]);
+    else if (choice < 5) await ledger.inputs.kept.write();
     else if (choice < 7) await ledger.inputs.repeat(input);
     else
       for (const lease of await claimSome(ledger, 1 + this.below(2))) await this.end(ledger, lease);

@@ -1,7 +1,10 @@
 /** A random history of a ledger, whose masters write frequent snapshots and summaries, and die at any file. */
+import assert from 'node:assert/strict';
 import { hash } from 'node:crypto';
 import type { Ledger } from '../../src/ledger/ledger.ts';
 import type { NewItem } from '../../src/ledger/rules/requests.ts';
+import { rankOfOrigin } from '../../src/records/items/input-share.ts';
+import { identityOf } from '../../src/records/items/item-input.ts';
 import type { Lease } from '../../src/records/items/item.ts';
 import type { Transaction } from '../../src/records/record-kinds.ts';
 import { Replay } from './ledger-replay.ts';
@@ -71,6 +74,7 @@ export class History {
       };
     });
     const work = async (): Promise<void> => {
+      if (world.chance(0.8)) await this.#list(ledger);
       for (let step = 0; step < steps; step++) {
         await this.#step(ledger);
         ledger.compact(world.chance(0.7));
@@ -87,17 +91,43 @@ export class History {
   #nextLedger(life: Life): Ledger {
     const { world } = this;
     const view = ++this.view;
-    if (view === 1 || world.chance(0.4)) this.#selection = view;
+    if (view === 1 || world.chance(0.6)) this.#selection = view;
     const outdated = new Set(world.chance(0.4) ? [this.#round++] : []);
     this.#held = [];
     const run = { view, selection: this.#selection, round: this.#round, outdated };
     const files = {
       snapshotEvery: world.chance(0.5) ? 4 : 1000,
       stretchBytes: 12_000,
+      keptItemsMin: 0,
       packedItemsMin: world.chance(0.7) ? 0 : Infinity,
     };
     const job = { shards: SHARDS, isNamed: true, maxAttempts: 2 };
     return world.ledger({ incarnation: incarnationOf(view), ...job, ...run, ...files }, life);
+  }
+
+  /** Names most of the finished items again, as a scan does, while other work goes on. */
+  async #list(ledger: Ledger): Promise<void> {
+    const { inputs } = ledger;
+    const size = 1 + this.below(3);
+    const finished = Array.from({ length: INPUTS }, (_, index) => this.someInput(index)).filter(
+      (input) => ['done', 'failed'].includes(ledger.item(inputs.keyOf(input))?.phase ?? ''),
+    );
+    for (let rank = 0; rank < size; rank++) {
+      const named = finished.filter(
+        (input) => rankOfOrigin(identityOf(input) ?? '', size) === rank && this.world.chance(0.9),
+      );
+      await ledger.add(inputs.noteKept(named));
+      await this.#step(ledger);
+      const expected = new Set([...this.#selected(), ...named.map((input) => inputs.keyOf(input))]);
+      await inputs.kept.write(size === 1 ? undefined : { rank, size });
+      assert.deepEqual(new Set(this.#selected()), expected);
+    }
+  }
+
+  #selected(): string[] {
+    return this.replays.flatMap(({ items }) =>
+      [...items].flatMap(([item, { selection }]) => (selection === this.#selection ? [item] : [])),
+    );
   }
 
   async #step(ledger: Ledger): Promise<unknown> {

@@ -7,7 +7,9 @@ import { doneState } from '../../src/ledger/rules/item-table.ts';
 import { Draft, type ShardState } from '../../src/ledger/rules/ledger.ts';
 import { priorityOf } from '../../src/ledger/rules/order.ts';
 import { inSelection } from '../../src/ledger/rules/selection.ts';
-import type { ItemState } from '../../src/records/items/item.ts';
+import { identityOf } from '../../src/records/items/item-input.ts';
+import { nameDigest } from '../../src/records/items/item-key.ts';
+import type { ItemState, OperationOf } from '../../src/records/items/item.ts';
 import type { Transaction } from '../../src/records/record-kinds.ts';
 
 export class Replay {
@@ -17,6 +19,8 @@ export class Replay {
   number = 0;
   selection = 0;
   applied = 0;
+  /** The items that `keep` has selected, and the keys that it has listed. */
+  readonly kept = { done: 0, failed: 0, shared: 0, except: 0 };
 
   get leased(): string[] {
     return this.keysIn('leased');
@@ -28,6 +32,7 @@ export class Replay {
     for (const operation of operations)
       if (operation.kind === 'view') draft.enterView(operation);
       else if (operation.kind !== 'roll') assert.equal(draft.apply(operation), null);
+    for (const operation of operations) if (operation.kind === 'keep') this.keep(operation, draft);
     for (const [item, state] of draft.changes) {
       this.items.delete(item);
       this.items.set(item, state);
@@ -35,6 +40,19 @@ export class Replay {
     this.members = draft.actor.members;
     this.selection = draft.selection;
     this.applied = draft.applied;
+  }
+
+  private keep({ from, share, except }: OperationOf<'keep'>, { changes, selection }: Draft): void {
+    this.kept.except += except.length;
+    for (const [item, state] of this.items) {
+      if (state.phase !== 'done' && state.phase !== 'failed') continue;
+      if (state.selection !== from || except.includes(item) || changes.has(item)) continue;
+      if (share && nameDigest(identityOf(state)).readUInt32BE(0) % share.size !== share.rank)
+        continue;
+      this.items.set(item, { ...state, selection });
+      this.kept[state.phase] += 1;
+      if (share) this.kept.shared += 1;
+    }
   }
 
   keysIn(group: ItemState['phase'] | 'setAside'): string[] {

@@ -17,7 +17,6 @@ import { test } from 'node:test';
 import { inputSources } from '../../src/inputs/files/source.ts';
 import type { FoundInput, ScanEntry } from '../../src/ports/inputs.ts';
 import { contentDigest } from '../../src/records/content.ts';
-import { rankOfName } from '../../src/records/items/input-share.ts';
 import { failsWith } from '../support/fs.ts';
 import { goldenError } from '../support/golden.ts';
 import { ALL, ground, namesOf, put, refusedIn, scan, taken } from './support/inputs.ts';
@@ -28,15 +27,14 @@ const numbered = (count: number): Record<string, string> =>
   Object.fromEntries(Array.from({ length: count }, (_, index) => [`f${index}`, `${index}`]));
 
 test('I1 what any master sees is found, also when another one’s listing lacks a name', async (t) => {
-  const { root, inputs, corpus } = ground(t);
+  const { inputs, corpus } = ground(t);
   put(inputs, numbered(40));
-  put(join(root, 'stale'), numbered(40));
-  rmSync(join(root, 'stale', 'f0'));
   const first = namesOf(await scan(corpus(), { rank: 0, size: 2 }));
-  const second = namesOf(await scan(corpus(join(root, 'stale')), { rank: 1, size: 2 }));
-  const lost = rankOfName('f0', 2) === 1 ? ['f0'] : [];
+  const [lost = ''] = namesOf(await scan(corpus(), { rank: 1, size: 2 }));
+  rmSync(join(inputs, lost));
+  const second = namesOf(await scan(corpus(), { rank: 1, size: 2 }));
   assert.deepEqual(
-    [...first, ...second, ...lost].toSorted(),
+    [...first, ...second, lost].toSorted(),
     Object.keys(numbered(40)).toSorted(),
     'nothing but what a single master could not see',
   );
@@ -58,6 +56,18 @@ test('I1 a second look asks once for each name, and reads only what is wanted', 
   assert.deepEqual(refusedIn(again), [], 'a refusal is told once');
   const wanted = [...Object.keys(numbered(20)), 'deep/er', 'large', 'late'];
   assert.deepEqual(asked.toSorted(), wanted.toSorted());
+});
+
+test('a file that both scans refuse is reported by one master', async (t) => {
+  const { inputs, corpus } = ground(t);
+  put(inputs, Object.fromEntries(Object.keys(numbered(12)).map((name) => [name, 'x'.repeat(101)])));
+  const reported = [];
+  for (const rank of [0, 1, 2]) {
+    const master = corpus(undefined, { itemBytesMax: 100 });
+    reported.push(...refusedIn(await scan(master, { rank, size: 3 })));
+    reported.push(...refusedIn(await scan(master, { ...ALL, only: () => true })));
+  }
+  assert.equal(reported.length, 12);
 });
 
 test('I1 lists are their reader’s: a second look of the others does not read them', async (t) => {

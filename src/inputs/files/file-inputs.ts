@@ -24,7 +24,7 @@ import type {
 } from '../../ports/inputs.ts';
 import type { SourceCatalog } from '../../ports/sources.ts';
 import { FlockstepError } from '../../records/errors.ts';
-import { rankOfName } from '../../records/items/input-share.ts';
+import { rankOfOrigin, rankOfRefusal } from '../../records/items/input-share.ts';
 import {
   listInputs,
   outsideOwnDirectories,
@@ -119,7 +119,7 @@ export class Inputs {
     const entries = this.scanSources(share);
     for await (const entry of share.flush ? withFlushes(entries, share.flush) : entries) {
       if (entry.kind === 'refused') {
-        if (!isFullScan && !this.shouldReport(entry.name)) continue;
+        if (!isFullScan && !this.shouldReport(entry)) continue;
         this.refused.add(entry.name);
         yield { ...entry, name: shortened(entry.name) };
       } else yield entry;
@@ -225,12 +225,9 @@ export class Inputs {
    * Every master may rescan all shares, but each refusal is reported once, by the master that owns
    * the name.
    */
-  private shouldReport(name: string): boolean {
-    return !this.refused.has(name) && this.isOwn(name, this.share);
-  }
-
-  private isOwn(name: string, { rank, size }: { rank: number; size: number }): boolean {
-    return rankOfName(name, size) === rank;
+  private shouldReport(refusal: Extract<ScanEntry, { kind: 'refused' }>): boolean {
+    const { rank, size } = this.share;
+    return !this.refused.has(refusal.name) && rankOfRefusal(refusal, size) === rank;
   }
 
   private async *scanSources(share: ScanShare): AsyncIterable<ScanEntry> {
@@ -288,10 +285,12 @@ export class Inputs {
     const { sources } = this.options;
     const absent: PlacedInput[] = [];
     const long: PlacedInput[] = [];
+    const withOrigin = (entry: ScanEntry, { origin }: ListedInput): ScanEntry =>
+      entry.kind === 'refused' && share.only !== undefined ? { ...entry, origin } : entry;
     const read = async ({ input, place }: PlacedInput): Promise<ScanEntry | null> => {
       const scanned = await this.reader.read(input, { place });
       if (scanned === null) absent.push({ input, place });
-      return scanned;
+      return scanned && withOrigin(scanned, input);
     };
     let effort = 0;
     for (const input of inputs) {
@@ -307,7 +306,7 @@ export class Inputs {
       share.listed?.(listedAs(input));
       if (!isWanted(input, share)) continue;
       const place = order.next(input.name, input.origin);
-      if (!this.isOwn(input.name, share)) continue;
+      if (rankOfOrigin(input.origin, share.size) !== share.rank) continue;
       effort += NAMES_PER_READ;
       if (share.overlaps === true && this.reader.isLongRead(input.path)) {
         long.push({ input, place });
@@ -321,9 +320,10 @@ export class Inputs {
     const still = new Set(await stillListed(absent.map(({ input }) => input)));
     for (const { input, place } of absent)
       if (still.has(input))
-        yield (
+        yield withOrigin(
           (await this.reader.read(input, { place })) ??
-          refusedInput(input.name, { kind: 'absent', text: 'does not exist' })
+            refusedInput(input.name, { kind: 'absent', text: 'does not exist' }),
+          input,
         );
   }
 

@@ -185,6 +185,42 @@ export class DoneTable {
     return this.marks.at(entry);
   }
 
+  /** Like `row`, but several times as fast, because it makes no views. `record` is hex, or ''. */
+  ending(entry: number): { token: number; round: number; record: string } {
+    const [page, at] = [this.rows.pageOf(entry), this.rows.offsetOf(entry)];
+    const record = this.recordOf(entry);
+    return {
+      token: page.getUint32(at + KEY_BYTES),
+      round: page.getUint32(at + ROUND_AT),
+      record: record < 0 ? '' : this.records.at(record).toString('hex'),
+    };
+  }
+
+  hasIdentity(entry: number, digest: Buffer): boolean {
+    const [page, at] = [this.rows.pageOf(entry), this.rows.offsetOf(entry) + NAME_AT];
+    for (let offset = 0; offset < NAME_DIGEST_BYTES; offset += 4)
+      if (page.getInt32(at + offset) !== digest.readInt32BE(offset)) return false;
+    return true;
+  }
+
+  selection(entry: number): number {
+    return this.marks.pageOf(entry).getUint32(this.marks.offsetOf(entry));
+  }
+
+  select(entry: number, selection: number): void {
+    this.marks.pageOf(entry).setUint32(this.marks.offsetOf(entry), selection);
+  }
+
+  key(entry: number): string {
+    return this.rows.at(entry).toString('hex', 0, KEY_BYTES);
+  }
+
+  /** Whether no other row of its item has a higher token. */
+  isNewest(entry: number): boolean {
+    const { rows, stale } = this;
+    return stale === 0 || this.findKey(rows.pageOf(entry), rows.offsetOf(entry)) === entry;
+  }
+
   keyStart(entry: number): number {
     return this.rows.pageOf(entry).getUint32(this.rows.offsetOf(entry));
   }
@@ -196,9 +232,9 @@ export class DoneTable {
 
   /** Adds the identities of the rows in this selection or a later one. */
   collectIdentities(into: DigestSet, selection: number): void {
-    const { rows, marks } = this;
+    const { rows } = this;
     for (let entry = 0; entry < rows.count; entry++)
-      if (marks.pageOf(entry).getUint32(marks.offsetOf(entry)) >= selection)
+      if (this.selection(entry) >= selection)
         into.add(rows.pageOf(entry), rows.offsetOf(entry) + NAME_AT);
   }
 

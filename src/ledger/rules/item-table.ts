@@ -17,21 +17,16 @@ import { HashIndex, hashOfKey, KEY_BYTES, keyView, viewOf } from './hash-index.t
 import { IdentityIndex } from './identity-index.ts';
 import { ANY_PHASE, FLAG, type Pack, type PackedState } from './pack.ts';
 import { PackedTable, type Group, type RowTest } from './packed-table.ts';
-import { readMark, writeMark } from './row-mark.ts';
+import { writeMark } from './row-mark.ts';
 import { isSelected } from './selection.ts';
-import { merged } from '../../records/merged.ts';
 
 /**
  * The identity digest of an item that a program added. It cannot collide, because no input name
  * contains NUL.
  */
 const ADDED_BY_PROGRAM = nameDigest('\0brought');
+const NO_IDENTITY = nameDigest(null);
 const HASHES_WITHOUT_IDENTITY = [0, ADDED_BY_PROGRAM.readUInt32BE(0)];
-
-const hexOf = (bytes: Uint8Array): string =>
-  Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength).toString('hex');
-
-const isZero = (bytes: Uint8Array): boolean => bytes.every((byte) => byte === 0);
 
 /** The state of a done item, with defaults for the fields that a row does not store. */
 export const doneState = (token: number, record: string, round = 0): ItemState => ({
@@ -123,8 +118,8 @@ export class ItemTable {
     if (state !== undefined) return state.adopted || identityOf(state) === identity;
     const entry = this.done.find(item);
     if (entry < 0) return false;
-    const digest = this.done.row(entry).name;
-    return isZero(digest) || ADDED_BY_PROGRAM.equals(digest) || nameDigest(identity).equals(digest);
+    const digests = [nameDigest(identity), NO_IDENTITY, ADDED_BY_PROGRAM];
+    return digests.some((digest) => this.done.hasIdentity(entry, digest));
   }
 
   /** The keys of the items that are inputs with this identity. `digest` is its name digest. */
@@ -140,8 +135,8 @@ export class ItemTable {
 
   /** Whether the item is done, and its row was made for this identity and not just for its content. */
   isDoneAs(item: string, identity: string | null): boolean {
-    const entry = this.isNotDone(item) ? -1 : this.done.find(item);
-    return entry >= 0 && nameDigest(identity).equals(this.done.row(entry).name);
+    const entry = this.doneRow(item);
+    return entry >= 0 && this.done.hasIdentity(entry, nameDigest(identity));
   }
 
   /** False only if every done row has an identity, and none has one with these digests. */
@@ -171,12 +166,12 @@ export class ItemTable {
     for (const [item, state] of this.held)
       if (state.adopted && state.parent === null) yield [item, state];
     yield* this.packedWhere(FLAG.fromProgram);
-    yield* this.doneWhere((entry) => {
-      if (!HASHES_WITHOUT_IDENTITY.includes(this.done.identityHash(entry))) return false;
-      const digest = this.done.row(entry).name;
-      const { selection } = readMark(this.done.mark(entry));
-      return ADDED_BY_PROGRAM.equals(digest) || (isZero(digest) && selection === undefined);
-    });
+    const { done } = this;
+    yield* this.doneWhere(
+      (entry) =>
+        done.hasIdentity(entry, ADDED_BY_PROGRAM) ||
+        (done.hasIdentity(entry, NO_IDENTITY) && done.selection(entry) === 0),
+    );
   }
 
   /** The failed items, also those that are set aside. */
@@ -205,13 +200,26 @@ export class ItemTable {
 
   /** The done items whose rows pass the test. */
   *doneWhere(test?: (entry: number) => boolean): Entries {
-    for (let entry = 0; entry < this.done.count; entry++) {
-      if (test?.(entry) === false) continue;
-      const item = hexOf(this.done.row(entry).id);
-      const isCurrent = this.done.items === this.done.count || this.done.find(item) === entry;
-      if (isCurrent && (this.again === 0 || !this.isNotDone(item)))
-        yield [item, this.doneAt(entry)];
-    }
+    for (let entry = 0; entry < this.done.count; entry++)
+      if (test?.(entry) !== false && this.isCountedRow(entry))
+        yield [this.done.key(entry), this.doneAt(entry)];
+  }
+
+  /** Whether this done row is the state of its item. */
+  isCountedRow(entry: number): boolean {
+    const { done, again } = this;
+    return done.isNewest(entry) && (again === 0 || !this.isNotDone(done.key(entry)));
+  }
+
+  /** The row of an item that is done, or -1. */
+  doneRow(item: string): number {
+    return this.again > 0 && this.isNotDone(item) ? -1 : this.done.find(item);
+  }
+
+  /** Decodes no packed item. */
+  selectionOf(item: string): number {
+    const entry = this.packed.find(item);
+    return entry < 0 ? (this.get(item)?.selection ?? 0) : this.packed.selectionAt(entry);
   }
 
   set(item: string, state: ItemState): void {
@@ -292,8 +300,9 @@ export class ItemTable {
   }
 
   private doneAt(entry: number): ItemState {
-    const { token, record, round } = this.done.row(entry);
-    const state = doneState(token, record === null ? '' : hexOf(record), round);
-    return merged(state, readMark(this.done.mark(entry)));
+    const { token, record, round } = this.done.ending(entry);
+    const selection = this.done.selection(entry);
+    const state = doneState(token, record, round);
+    return selection === 0 ? state : Object.assign(state, { selection });
   }
 }

@@ -9,6 +9,7 @@ import { check } from '../../records/assert.ts';
 import type { Transaction } from '../../records/generated/transaction.ts';
 import { identityOf } from '../../records/items/item-input.ts';
 import { ItemTable, type ItemIndex } from './item-table.ts';
+import { applyKeep } from './kept.ts';
 import {
   addItem,
   againItem,
@@ -165,6 +166,7 @@ export class Draft {
   selection: number;
   applied: number;
   private failedBefore = 0;
+  private readonly keeps: OperationOf<'keep'>[] = [];
   private readonly features: (readonly number[])[] = [];
 
   constructor(base: ShardState, incarnation: string) {
@@ -197,6 +199,11 @@ export class Draft {
   apply(operation: Operation): Refusal | null {
     if (operation.kind === 'applied') {
       this.applied = Math.max(this.applied, operation.position);
+      return null;
+    }
+    if (operation.kind === 'keep') {
+      if (operation.from >= this.selection) return 'conflict';
+      this.keeps.push(operation);
       return null;
     }
     check(isOnItem(operation), 'the operation concerns an item');
@@ -246,6 +253,11 @@ export class Draft {
   merge(): void {
     const { base, selection } = this;
     if (selection > base.selection) beginSelection(base, selection);
+    for (const keep of this.keeps) {
+      const kept = applyKeep(base.items, keep, selection, this.changes.keys());
+      base.earlier -= kept.done;
+      base.failedBefore += kept.failed;
+    }
     for (const [item, after] of this.changes) {
       const prior = base.items.get(item);
       if (prior !== undefined && isEarlierResult(prior, selection)) base.earlier -= 1;

@@ -8,7 +8,8 @@
  *
  * Its whole state is one line of JSON in the pack's deflated text, which is decoded on demand.
  *
- * Nothing in a row changes, except that its flags become 0 when the item leaves it.
+ * Nothing in a row changes, except that its flags become 0 when the item leaves it, and that `keep`
+ * raises its selection. The selection of the row overrides that of the line.
  */
 import { basename } from 'node:path';
 import { deflateRawSync, inflateRawSync } from 'node:zlib';
@@ -18,6 +19,7 @@ import { identityOf } from '../../records/items/item-input.ts';
 import { nameDigest } from '../../records/items/item-key.ts';
 import type { ItemState } from '../../records/items/item.ts';
 import { placeOf } from '../../records/items/values.ts';
+import { merged } from '../../records/merged.ts';
 import { parseJson } from '../../words/json.ts';
 import { KEY_BYTES, viewOf } from './hash-index.ts';
 import { priorityOf } from './order.ts';
@@ -136,16 +138,21 @@ export class Pack {
    */
   capture(first: number): (() => Buffer) | null {
     const flags = new Uint8Array(this.count);
-    for (let row = first; row < this.count; row++) flags[row] = this.flags(row);
-    return flags.some((each) => each !== 0) ? () => this.encode(flags) : null;
+    const selections = new Uint32Array(this.count);
+    for (let row = first; row < this.count; row++) {
+      flags[row] = this.flags(row);
+      selections[row] = this.selection(row);
+    }
+    return flags.some((each) => each !== 0) ? () => this.encode(flags, selections) : null;
   }
 
-  private encode(flags: Uint8Array): Buffer {
+  private encode(flags: Uint8Array, selections: Uint32Array): Buffer {
     const rows = Buffer.from(this.rows);
     let count = 0;
     for (let row = 0; row < flags.length; row++) {
       if (flags[row] === 0) continue;
       if (count < row) rows.copyWithin(count * ROW_BYTES, row * ROW_BYTES, (row + 1) * ROW_BYTES);
+      rows.writeUInt32BE(selections[row] as number, count * ROW_BYTES + SELECTION_AT);
       rows[count++ * ROW_BYTES + FLAGS_AT] = flags[row] as number;
     }
     return Buffer.concat([Buffer.of(count), rows.subarray(0, count * ROW_BYTES), this.deflated()]);
@@ -181,6 +188,10 @@ export class Pack {
 
   clear(row: number): void {
     this.view.setUint8(row * ROW_BYTES + FLAGS_AT, 0);
+  }
+
+  select(row: number, selection: number): void {
+    this.view.setUint32(row * ROW_BYTES + SELECTION_AT, selection);
   }
 
   key(row: number): string {
@@ -225,7 +236,9 @@ export class Pack {
   /** Throws E_RECORD. The state stays in memory until `shrink`. */
   state(row: number): ItemState {
     const line = this.view.getUint8(row * ROW_BYTES + LINE_AT);
-    return (this.states[line] ??= this.parse(this.key(row), line));
+    const state = (this.states[line] ??= this.parse(this.key(row), line));
+    const selection = this.selection(row);
+    return selection === (state.selection ?? 0) ? state : merged(state, { selection });
   }
 
   /** The lines of all items that the pack has ever had. */

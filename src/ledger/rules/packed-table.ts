@@ -2,8 +2,8 @@
  * The pending, failed and withdrawn items of one shard, in packs (pack.ts).
  *
  * An item that changes leaves its row and gets a new one at the end. So the numbers of the rows are
- * the order of arrival, and the rows from some number on are all that has changed since. A pack is
- * freed when its last item has left.
+ * the order of arrival, and the rows from some number on are all that has changed since, except
+ * by `selectFailed`. A pack is freed when its last item has left.
  */
 import type { ItemState } from '../../records/items/item.ts';
 import type { DigestSet } from './digest-set.ts';
@@ -88,6 +88,17 @@ export class PackedTable {
     const pack = this.packOf(entry);
     if (pack !== this.growing) this.noteDecoded(pack);
     return pack.state(entry % PACK_ROWS);
+  }
+
+  selectionAt(entry: number): number {
+    return this.packOf(entry).selection(entry % PACK_ROWS);
+  }
+
+  /** Moves a failed item that is set aside into the selection. It keeps its row. */
+  selectFailed(entry: number): void {
+    this.packOf(entry).select(entry % PACK_ROWS, this.selection);
+    this.counts.setAside -= 1;
+    this.counts.failed += 1;
   }
 
   /** The item must have a row. */

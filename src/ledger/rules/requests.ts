@@ -7,6 +7,7 @@
 import type { OpenedItem } from '../../ports/inputs.ts';
 import { check } from '../../records/assert.ts';
 import { identityOf, inputOf, type ItemInput } from '../../records/items/item-input.ts';
+import type { ItemTable } from './item-table.ts';
 import { Draft, type Choice, type ShardState } from './ledger.ts';
 import type {
   AttemptVersions,
@@ -18,7 +19,9 @@ import type {
   LeaseRefusal,
 } from '../../records/items/item.ts';
 import { TRANSACTION_BYTES_MAX, TRANSACTION_OPERATIONS_MAX } from '../../records/limits.ts';
+import { EXCEPTIONS_MAX, KEEPS_MAX, type KeptShare, type NamedItems } from './kept.ts';
 import { nextToken } from './lease.ts';
+import { isMarkedWith } from './row-mark.ts';
 import {
   changedInput,
   isOutdated,
@@ -85,6 +88,8 @@ export type Request =
       readonly cancel?: HeldCancel;
     } & RerunRule &
       Steered)
+  /** Selects those of the named items for which `keep` takes fewer keys than `select`. */
+  | { readonly kind: 'keep'; readonly named: NamedItems; readonly share?: KeptShare | undefined }
   /** Gives their `rank` to those of the items that are pending or leased, and have none. */
   | { readonly kind: 'rank'; readonly items: readonly NewItem[] }
   | {
@@ -154,6 +159,8 @@ export type Prepared =
     };
 
 const OPERATION_BYTES = 640;
+/** A key in a JSON array. */
+const LISTED_KEY_BYTES = 67;
 /** An upper bound of an AttemptResult in JSON, without its name, origin and parameters. */
 const RESULT_BYTES = 1408;
 
@@ -165,6 +172,10 @@ const costOf = (request: Request): { operations: number; bytes: number } => {
     const bytes = request.items.reduce((sum, item) => sum + addedBytes(item), 0);
     const times = request.kind === 'add' && request.cancel !== undefined ? 2 : 1;
     return { operations: times * request.items.length, bytes: times * bytes };
+  }
+  if (request.kind === 'keep') {
+    const bytes = KEEPS_MAX * OPERATION_BYTES + EXCEPTIONS_MAX * LISTED_KEY_BYTES;
+    return { operations: KEEPS_MAX, bytes };
   }
   if (request.kind === 'retract') return { operations: 2, bytes: 2 * OPERATION_BYTES };
   const reason = 'reason' in request ? request.reason.length : 0;
@@ -275,6 +286,12 @@ const prepareOne = (draft: Draft, request: Request, operations: Operation[]): Ou
       return { kind: 'fence' };
     case 'add':
       return prepareAdd(draft, request, operations);
+    case 'keep':
+      for (const keep of request.named.keeps(draft.base.items, draft.selection, request.share)) {
+        check(draft.apply(keep) === null, 'items are kept from an earlier selection');
+        operations.push(keep);
+      }
+      return { kind: 'fence' };
     case 'rank':
       return prepareRank(draft, request.items, operations);
     case 'claim':
@@ -348,13 +365,22 @@ const namingOf = (found: NewItem, draft: Draft, rule: RerunRule): Operation | nu
       token: known.grants,
     };
   }
-  // A done item takes the time of its own file, so that the next run need not read it.
-  const hasNewTime =
-    found.modifiedNs !== undefined &&
-    known.phase === 'done' &&
-    draft.base.items.isDoneAs(item, identityOf(found));
-  const input = hasNewTime ? inputOf(found) : changedInput(known, named);
+  const input = isUnread ? null : selectedInput(known, found, draft.base.items);
   return input === null ? { kind, item } : { kind, item, input };
+};
+
+/** The input that a `select` of this item must store, or null. */
+export const selectedInput = (
+  known: ItemState,
+  found: NewItem,
+  items: ItemTable,
+): ItemInput | null => {
+  const { item, bytes, modifiedNs, inode } = found;
+  if (known.phase !== 'done' || modifiedNs === undefined) return changedInput(known, found);
+  // A done item takes the time of its own file, so that the next run need not read it.
+  const entry = items.doneRow(item);
+  const isKnown = entry < 0 || isMarkedWith(items.done.mark(entry), { bytes, modifiedNs, inode });
+  return !isKnown && items.isDoneAs(item, identityOf(found)) ? inputOf(found) : null;
 };
 
 const prepareRank = (draft: Draft, items: readonly NewItem[], operations: Operation[]): Outcome => {

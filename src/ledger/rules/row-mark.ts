@@ -11,11 +11,6 @@ import type { ItemState } from '../../records/items/item.ts';
 const SELECTION_BYTES = 4;
 export const MARK_BYTES = SELECTION_BYTES + 8;
 
-export const readMark = (mark: Buffer): Pick<ItemState, 'selection'> => {
-  const selection = mark.readUInt32BE(0);
-  return selection === 0 ? {} : { selection };
-};
-
 const digestOf = ({ bytes, modifiedNs, inode }: SizeAndTime): Buffer =>
   hash('sha256', [bytes, modifiedNs, inode].join(' ').trimEnd(), 'buffer').subarray(
     0,

@@ -16,7 +16,13 @@ import { nameDigest, twinKey } from '../../records/items/item-key.ts';
 import type { ItemState } from '../../records/items/item.ts';
 import { DigestSet } from '../rules/digest-set.ts';
 import { shardOf, type ShardState } from '../rules/ledger.ts';
-import type { HeldCancel, NewItem, Outcome, Request } from '../rules/requests.ts';
+import {
+  selectedInput,
+  type HeldCancel,
+  type NewItem,
+  type Outcome,
+  type Request,
+} from '../rules/requests.ts';
 import { chunksOf, isNewItem } from '../rules/new-items.ts';
 import { positionOf } from '../rules/order.ts';
 import { isMarkedWith } from '../rules/row-mark.ts';
@@ -30,6 +36,7 @@ import {
 } from '../rules/selection.ts';
 import type { IdentityRule } from '../../records/legacy/identity-rule.ts';
 import type { LedgerOptions } from '../types.ts';
+import { KeptItems } from './kept-items.ts';
 
 export interface Added {
   readonly added: number;
@@ -52,6 +59,7 @@ export type SelectorOptions = Pick<
   | 'isNamed'
   | 'heldCancels'
   | 'onHeldCancel'
+  | 'keptItemsMin'
 >;
 
 export interface SelectorLedger {
@@ -65,10 +73,13 @@ export interface SelectorLedger {
 
 /** The most result records that are read in parallel. */
 const READS_AT_ONCE = 16;
+/** Fewer items take a few kilobytes one by one, which every release of the format understands. */
+export const KEPT_ITEMS_MIN = 100;
 
 export class Selector {
   identity: IdentityRule;
   selection: number;
+  readonly kept: KeptItems;
   private readonly options: SelectorOptions;
   private readonly ledger: SelectorLedger;
   /**
@@ -84,6 +95,12 @@ export class Selector {
     this.ledger = ledger;
     this.identity = { isNamed: options.isNamed ?? false, byName: false };
     this.selection = options.selection ?? 0;
+    this.kept = new KeptItems({
+      shards: ledger.logs.length,
+      stateOf: (shard) => this.shardAt(shard),
+      selection: () => this.selection,
+      submit: ledger.submit,
+    });
   }
 
   /** The number of items in the job, including those that are set aside. */
@@ -107,6 +124,32 @@ export class Selector {
     const { outdated, verdicts, retriesFailed } = this.options;
     const inputs = wanted.map((item) => this.withIdentityRule(item));
     return this.addWithDescendants(inputs, { outdated, verdicts, retriesFailed }, signal);
+  }
+
+  /**
+   * Notes the finished items that need only be selected in `kept`, and returns the others, for `add`.
+   * With feedback it notes none, because descendants must enter the selection first.
+   */
+  noteKept(items: readonly NewItem[]): readonly NewItem[] {
+    const { filesOf, keptItemsMin = KEPT_ITEMS_MIN } = this.options;
+    if (filesOf !== undefined || this.count < keptItemsMin) return items;
+    return items.filter((found) => {
+      const named = this.withIdentityRule(found);
+      const item = this.isTwin(named) ? twinOf(named) : named;
+      if (!this.isKept(item)) return true;
+      this.kept.note(item.item);
+      return false;
+    });
+  }
+
+  private isKept(item: NewItem): boolean {
+    const { items } = this.shardOf(item.item);
+    const known = items.get(item.item);
+    return (
+      (known?.phase === 'done' || known?.phase === 'failed') &&
+      operationFor(item.item, known, this.selection, this.options) === 'select' &&
+      (item.isFinished === true || selectedInput(known, item, items) === null)
+    );
   }
 
   /** Adds or selects files that an exploration has kept, whether or not their parent is selected. */
@@ -141,7 +184,10 @@ export class Selector {
       .flatMap((state) => (this.selection === 0 ? [] : [...state.items.addedByPrograms()]))
       .filter(([, state]) => !isSelected(state, this.selection))
       .map(([item, state]) => ({ item, ...inputOf(state), parent: null, adopted: true }));
-    await this.addWithDescendants(items, { retriesFailed: this.options.retriesFailed });
+    await this.addWithDescendants(this.noteKept(items), {
+      retriesFailed: this.options.retriesFailed,
+    });
+    await this.kept.write();
   }
 
   /** Makes every failed item of the selection pending again, with all its attempts. */
@@ -427,8 +473,11 @@ export class Selector {
   }
 
   private shardOf(item: string): ShardState {
-    const { logs } = this.ledger;
-    const state = logs[shardOf(item, logs.length)]?.state;
+    return this.shardAt(shardOf(item, this.ledger.logs.length));
+  }
+
+  private shardAt(shard: number): ShardState {
+    const state = this.ledger.logs[shard]?.state;
     invariant(state !== undefined, 'the shard exists');
     return state;
   }

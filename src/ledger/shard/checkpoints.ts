@@ -1,9 +1,8 @@
 /**
  * The checkpoint of a large shard: its whole state after any transaction, in the binary form
- * (records/items/snapshot-forms.ts). A command loads it in place of a snapshot and the summaries after that.
+ * (records/items/snapshot-forms.ts). A reader loads it in place of a snapshot and the summaries after that.
  *
- * Checkpoints are derived data. A reader ignores one that is damaged or not of this log, and a master
- * reads none.
+ * Checkpoints are derived data. A reader ignores one that is damaged or not of this log.
  */
 import { messageOf } from '../../records/errors.ts';
 import { layout } from '../../records/layout.ts';

@@ -8,6 +8,7 @@
  */
 import { messageOf } from '../../records/errors.ts';
 import { SNAPSHOT_EVERY_FACTOR_MAX } from '../../records/limits.ts';
+import type { Transaction } from '../../records/record-kinds.ts';
 import type { ShardState } from '../rules/ledger.ts';
 import { captureShard } from '../rules/snapshot.ts';
 import type { LedgerContext } from '../types.ts';
@@ -21,6 +22,10 @@ const PACKED_BYTES = 100;
 const DONE_BYTES = 56;
 /** Fewer items are read quickly as lines, which every release of the format understands. */
 const PACKED_ITEMS_MIN = 16_384;
+/** An import that has written less than this part of a checkpoint's size is replayed instead. */
+const IMPORT_FRACTION_MIN = 0.1;
+/** A reader passes over all rows for each `keep`. So many take about as long as loading a checkpoint. */
+const KEEPS_MAX = 64;
 /** A roll that loses the race for its number this often is postponed. */
 const MISSES_MAX = 3;
 const RETRY_MS = 5_000;
@@ -30,8 +35,11 @@ export class Compaction {
   readonly #snapshots: Snapshots;
   /** The bytes of the transactions since the last roll. */
   #bytes = 0;
-  /** The last checkpoint of this master, and what has happened since. */
-  #checkpoint = { number: 0, bytes: 0, hasImported: false };
+  /**
+   * The last checkpoint of this master or where it began, and what has happened since. `bytes` and
+   * `keeps` include what it has replayed at the start, which was `inherited` bytes.
+   */
+  #checkpoint = { number: 0, bytes: 0, inherited: 0, keeps: 0, hasImported: false };
   #wantsRoll = false;
   #misses = 0;
   #notBeforeMs = Number.NEGATIVE_INFINITY;
@@ -44,8 +52,16 @@ export class Compaction {
     this.#snapshots = snapshots;
   }
 
+  /** Call this once the log is read. */
+  begin({ number }: ShardState): void {
+    Object.assign(this.#checkpoint, { number, inherited: this.#checkpoint.bytes });
+  }
+
   /** Call this after each applied transaction. */
-  note(state: ShardState, bytes: number): void {
+  note({ operations }: Transaction, state: ShardState, bytes: number): void {
+    // The shares of one run count as one.
+    for (const operation of operations)
+      if (operation.kind === 'keep') this.#checkpoint.keeps += 1 / (operation.share?.size ?? 1);
     this.#checkpoint.bytes += bytes;
     if (state.rolled === state.number) this.#bytes = 0;
     else this.#bytes += bytes;
@@ -79,18 +95,21 @@ export class Compaction {
   }
 
   /**
-   * A checkpoint is due after a snapshot, after an import, and when the log has grown by the
-   * checkpoint's size. During an import, the last of these would be outdated at once.
+   * A checkpoint is due after a snapshot, after many runs, after an import that has changed much, and
+   * when the log has grown by the checkpoint's size. During an import, the last two of these would be
+   * outdated at once.
    */
   writeCheckpointIfDue(state: ShardState, isImporting: boolean): void {
     const { number, rolled, items, shards } = state;
     const last = this.#checkpoint;
     const isLarge = items.size * shards >= (this.#context.packedItemsMin ?? PACKED_ITEMS_MIN);
     last.hasImported ||= isImporting;
-    const hasGrown = last.hasImported || last.bytes >= items.size * PACKED_BYTES;
-    const isDue = rolled > last.number || (hasGrown && !isImporting);
+    const size = items.size * PACKED_BYTES;
+    const hasChanged = last.bytes - last.inherited >= IMPORT_FRACTION_MIN * size;
+    const hasGrown = hasChanged && (last.hasImported || last.bytes >= size);
+    const isDue = rolled > last.number || last.keeps >= KEEPS_MAX || (hasGrown && !isImporting);
     if (!isLarge || !isDue || number === last.number || this.isBusy) return;
-    this.#checkpoint = { number, bytes: 0, hasImported: isImporting };
+    this.#checkpoint = { number, bytes: 0, inherited: 0, keeps: 0, hasImported: isImporting };
     this.#work('a checkpoint could not be written', () =>
       writeCheckpoint(this.#context, state, this.#snapshots),
     );

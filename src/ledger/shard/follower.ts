@@ -18,6 +18,7 @@ import {
   type EndingsQuery,
 } from '../endings.ts';
 import type { DoneTable } from '../rules/done-table.ts';
+import { coveredKeys } from '../rules/kept.ts';
 import { emptyShard, type ShardState } from '../rules/ledger.ts';
 import { hasResult, isSelected } from '../rules/selection.ts';
 import type { ReaderContext } from '../types.ts';
@@ -230,6 +231,10 @@ export class ShardFollower {
     this.#applied.add(transaction.number);
     if (this.#skipped !== null) return;
     for (const operation of transaction.operations) {
+      // The items of the position's own selection were current then, with or without a prior.
+      if (operation.kind === 'keep' && operation.from < this.#position.selection)
+        for (const item of coveredKeys(items, operation))
+          if (!this.#priors.has(item)) this.#priors.set(item, items.get(item));
       if (!('item' in operation) || UNREPORTED.has(operation.kind)) continue;
       if (this.#priors.has(operation.item)) continue;
       const prior = items.get(operation.item);

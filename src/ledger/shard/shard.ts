@@ -15,6 +15,7 @@
 import { invariant } from '../../records/assert.ts';
 import type { CreateOnceOutcome } from '../../ports/directory.ts';
 import type { LockDescriptor } from '../../ports/locks.ts';
+import { capabilityMark } from '../../records/capabilities.ts';
 import { openRecord, sealRecord, sealedDigest } from '../../records/envelope.ts';
 import { layout } from '../../records/layout.ts';
 import { type ShardState } from '../rules/ledger.ts';
@@ -324,6 +325,7 @@ export class ShardLog {
     const { epoch, shard, number, last } = this.state;
     const { incarnation } = this.#writer;
     const view = viewOf(this.state, this.#writer);
+    const keeps = operations.some(({ kind }) => kind === 'keep');
     const body = {
       schema: TRANSACTION.schema as Transaction['schema'],
       epoch,
@@ -334,6 +336,7 @@ export class ShardLog {
       incarnation,
       nonce: this.#context.ports.random.hex(16),
       ...(this.#writer.outside === true && this.#writer.view > 0 ? { outside: true as const } : {}),
+      ...(keeps ? { requires: ['kept-items' as const] } : {}),
       operations,
     };
     const bytes = sealRecord(body);
@@ -343,7 +346,8 @@ export class ShardLog {
     const path = layout.transaction(epoch, this.state, number + 1);
     const contested = { number: number + 1, digest: '' };
     this.#contested = contested;
-    const outcome = await this.#createOnce(path, bytes);
+    if (keeps) await this.#context.ports.directory.makeDirectory(capabilityMark('kept-items'));
+    const outcome = await this.#createOnce(path, bytes, number);
     this.#context.counters.transactions++;
     const isPassed = (): boolean => contested.digest === '' && this.state.number > number;
     if (outcome === null)
@@ -369,11 +373,10 @@ export class ShardLog {
   }
 
   /**
-   * Resolves to null if the number was read meanwhile, or if a snapshot covers it and its segment
+   * Resolves to null if the number after `number` was read meanwhile, or if a snapshot covers it and its segment
    * is retired.
    */
-  #createOnce(path: string, bytes: Uint8Array): Promise<CreateOnceOutcome | null> {
-    const { number } = this.state;
+  #createOnce(path: string, bytes: Uint8Array, number: number): Promise<CreateOnceOutcome | null> {
     return createTransaction(this.#context, {
       path,
       bytes,
@@ -385,7 +388,7 @@ export class ShardLog {
 
   #onApplied(transaction: Transaction, bytes: number): void {
     const { state } = this;
-    this.#compaction.note(state, bytes);
+    this.#compaction.note(transaction, state, bytes);
     if (this.#contested?.number === transaction.number) this.#contested.digest = transaction.digest;
     const isOwn = transaction.incarnation === this.#writer.incarnation;
     const now = this.#context.ports.clock.now();
@@ -393,13 +396,14 @@ export class ShardLog {
     else this.#othersAtMs = now;
     // Capture the state now, because the next transaction may be applied in the same tick.
     if (isOwn && state.rolled === state.number) this.#compaction.writeSnapshot(state);
-    this.#summaries.after(state, bytes, isOwn || this.#isMending);
+    this.#summaries.after(transaction, state, bytes, isOwn || this.#isMending);
   }
 
   async recover(origin: string, isDeferred = false): Promise<void> {
     this.#isMending = this.#context.isFollowed?.(this.state.shard) !== false;
     await this.#reader.recover(origin, isDeferred);
     this.#isMending = false;
+    this.#compaction.begin(this.state);
     if (this.#writer.outside === true) await this.#summaries.settled();
   }
 

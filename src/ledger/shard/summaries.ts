@@ -4,14 +4,16 @@
  * job is large, and so is rare; a summary costs only what has changed.
  *
  * Summaries are derived data. A reader replays every stretch whose summary is missing, damaged or not
- * of this log, and a master replays them all.
+ * of this log.
  *
  * Where a stretch ends depends on the log alone. So any writer continues the summaries of any other.
+ * A stretch also ends with a `keep`, and then has no summary, which would hold every kept item.
  */
 import { sealedDigest } from '../../records/envelope.ts';
 import { isFlockstepError, messageOf } from '../../records/errors.ts';
 import { layout } from '../../records/layout.ts';
 import { SNAPSHOT_BYTES_MAX, TRANSACTION_BYTES_MAX } from '../../records/limits.ts';
+import type { Transaction } from '../../records/record-kinds.ts';
 import type { Changes } from '../rules/item-table.ts';
 import type { ShardState } from '../rules/ledger.ts';
 import {
@@ -123,15 +125,16 @@ export class SummaryWriter {
   }
 
   /** Call this after each transaction. With `writes`, a summary that is due is written in the background. */
-  after(state: ShardState, bytes: number, writes: boolean): void {
+  after({ operations }: Transaction, state: ShardState, bytes: number, writes: boolean): void {
     const open = this.#open;
     if (open === null) return;
     open.number = state.number;
     open.bytes += FILE_BYTES + bytes;
-    const isRolled = state.rolled === state.number;
-    if (!isRolled && open.bytes < this.#stretchBytes) return;
+    const isDropped =
+      state.rolled === state.number || operations.some(({ kind }) => kind === 'keep');
+    if (!isDropped && open.bytes < this.#stretchBytes) return;
     this.#open = null;
-    if (isRolled || !writes) return;
+    if (isDropped || !writes) return;
     const { epoch, shard } = state;
     const pathOf = (stretch: Stretch): string => layout.summary(epoch, shard, stretch);
     this.#existing ??= new Set(listSummaries(this.#context, shard).map(pathOf));

@@ -5,9 +5,20 @@
 import { createHash } from 'node:crypto';
 import { MASTERS_INLINE_MAX } from '../limits.ts';
 import type { Frame } from '../record-kinds.ts';
+import { nameDigest } from './item-key.ts';
 
 export const rankOfName = (name: string, size: number): number =>
   size === 1 ? 0 : createHash('sha256').update(name).digest().readUInt32BE(0) % size;
+
+/** The ledger has this digest even of a done item, so one `keep` can select a share. */
+export const rankOfOrigin = (origin: string, size: number): number =>
+  size === 1 ? 0 : nameDigest(origin).readUInt32BE(0) % size;
+
+/** The master that reports a refused input. */
+export const rankOfRefusal = (
+  { name, origin }: { readonly name: string; readonly origin?: string },
+  size: number,
+): number => (origin === undefined ? rankOfName(name, size) : rankOfOrigin(origin, size));
 
 /**
  * A master's share of the inputs. In a large view only the first masters list inputs, because
@@ -33,6 +44,16 @@ export class TextsDigest {
     return this.hash.digest('hex').slice(0, 32);
   }
 }
+
+/**
+ * The digest of a listing includes how it is divided. A release that divides by names then has another
+ * digest, so the second scan adds what was in no master's share [P-155].
+ */
+export const listingDigest = (): TextsDigest => {
+  const digest = new TextsDigest();
+  digest.add('by origin');
+  return digest;
+};
 
 /**
  * Returns root's listing once all its shares are in the ledger. `reports` is indexed by rank. Only

@@ -36,8 +36,11 @@ export const unhashedContent = (
 export const isUnhashedContent = (identity: string, content: string): boolean =>
   content.endsWith(unhashedSuffix(identity));
 
-/** Returns zeros for an item without a name. */
+/** Returns zeros for an item without a name. A digest as a buffer would allocate memory outside the pool. */
 export const nameDigest = (name: string | null): Buffer =>
   name === null
     ? Buffer.alloc(NAME_DIGEST_BYTES)
-    : hash('sha256', `flockstep-name-v1\0${name}`, 'buffer').subarray(0, NAME_DIGEST_BYTES);
+    : Buffer.from(
+        hash('sha256', `flockstep-name-v1\0${name}`, 'binary').slice(0, NAME_DIGEST_BYTES),
+        'binary',
+      );

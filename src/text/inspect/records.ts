@@ -203,6 +203,11 @@ const ITEMS_SHOWN = 8;
 const operationText = (operation: Transaction['operations'][number]): string => {
   if (operation.kind === 'view') return plural(operation.members.length, 'member');
   if (operation.kind === 'roll') return `goes on in ${operation.segment}`;
+  if (operation.kind === 'keep') {
+    const { from, share, except } = operation;
+    const part = share === undefined ? '' : ` in share ${share.rank} of ${share.size}`;
+    return `the finished items of selection ${from}${part}, except ${except.length}`;
+  }
   if (operation.kind === 'applied') return `the requests up to number ${operation.position}`;
   return `${short(operation.item)}${'token' in operation ? `, token ${operation.token}` : ''}`;
 };
