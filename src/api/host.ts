@@ -334,7 +334,7 @@ const versionPorts = (
   const companions = Object.values(options.shared ?? {}).flatMap(companionsOf);
   const port = realVersions(() => programFiles(options.command, changed), {
     constants: setupAsProgram(setup),
-    wordsOf: fileWordsOf(options, { ...exactEnvironment() }, namesFile, companions),
+    fileWords: (isPath) => fileWordsOf(options, { ...exactEnvironment() }, isPath, companions),
     warn: (text) => log.warn({ overridesQuiet: true }, text),
   });
   return {

@@ -43,8 +43,6 @@ export interface ContentOptions {
   readonly onRead?: (bytes: number) => void;
   /** Receives the status of the open file before it is read, or refused as too large. */
   readonly onStatus?: ((status: BigIntStats) => void) | undefined;
-  /** Also syncs the file, through the same descriptor. A failed sync is thrown. */
-  readonly syncs?: boolean;
 }
 
 interface OpenFile {
@@ -98,23 +96,11 @@ const withInput = <T>(
   }).catch(refusalOf);
 
 /** Returns the digest and size of a file, or the reason why it cannot be read. */
-export const hashFile = async (
+export const hashFile = (
   path: string | Buffer,
   options: ContentOptions,
-): Promise<ContentFacts | ContentRefusal> => {
-  let synced: Promise<void> | undefined;
-  const found = await withInput(path, options, async (file) => {
-    const facts = await readThrough(file, options, null);
-    if (options.syncs === true && facts.kind === 'content') {
-      synced = withSyncSlot(() => fsyncDescriptor(file.descriptor, String(path)));
-      // A failed sync must not be retried, because the second one would succeed without writing.
-      await synced.catch(() => undefined);
-    }
-    return facts;
-  });
-  await synced;
-  return found;
-};
+): Promise<ContentFacts | ContentRefusal> =>
+  withInput(path, options, (file) => readThrough(file, options, null));
 
 /**
  * Like `hashFile`, for many files on a local disk that are known to be regular. Returns null if the

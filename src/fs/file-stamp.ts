@@ -16,7 +16,8 @@ import { constants, fstatSync, readlinkSync, statSync, type BigIntStats } from '
 import type { FileIdentity } from '../ports/locks.ts';
 import type { Stamp } from '../records/items/stamp.ts';
 import { directoryOf } from './file-names.ts';
-import { closeQuietly, isGone, openFresh } from './read.ts';
+import { callsForInput, pooledInputCalls, statInput } from './input-calls.ts';
+import { closeQuietly, closeWith, isGone, openFresh, openWith } from './read.ts';
 
 /**
  * Follows links, and returns null on any error. A network file system may answer from its cache, which
@@ -30,12 +31,15 @@ export const cachedStatus = (path: string | Buffer): BigIntStats | null => {
   }
 };
 
+const besideLink = (path: string | Buffer, target: Buffer): Buffer =>
+  target.indexOf('/') === 0
+    ? target
+    : Buffer.concat([Buffer.from(directoryOf(path)), Buffer.from('/'), target]);
+
 /** Where a symbolic link leads, or null for any other name. */
 const targetOf = (path: string | Buffer): Buffer | null => {
   try {
-    const target = readlinkSync(path, 'buffer');
-    if (target.indexOf('/') === 0) return target;
-    return Buffer.concat([Buffer.from(directoryOf(path)), Buffer.from('/'), target]);
+    return besideLink(path, readlinkSync(path, 'buffer'));
   } catch {
     return null;
   }
@@ -79,6 +83,39 @@ export const freshStatus = (path: string | Buffer): BigIntStats | null => {
     return cachedStatus(path);
   } finally {
     if (descriptor !== null) closeQuietly(descriptor);
+  }
+};
+
+/** Like `cachedStatus`, for a file of an item. It blocks only on a local disk, as does the next. */
+export const cachedInputStatus = (path: string | Buffer): Promise<BigIntStats | null> =>
+  statInput(path).catch(() => null);
+
+const foundInputStatus = async (path: string | Buffer): Promise<BigIntStats | null> => {
+  try {
+    const status = await statInput(path);
+    if (status !== null) return status;
+  } catch (error) {
+    if (!isGone(error)) return null;
+  }
+  const above = directoryOf(path);
+  if (String(above) === String(path) || (await freshInputStatus(above)) === null) return null;
+  const target = await pooledInputCalls.readlink(path).catch(() => null);
+  return target === null ? cachedInputStatus(path) : foundInputStatus(besideLink(path, target));
+};
+
+/** Like `freshStatus`, for a file of an item. */
+export const freshInputStatus = async (path: string | Buffer): Promise<BigIntStats | null> => {
+  const found = await foundInputStatus(path);
+  if (found === null || !(found.isFile() || found.isDirectory())) return found;
+  const calls = await callsForInput(path);
+  let descriptor: number | null = null;
+  try {
+    descriptor = await openWith(calls, path, constants.O_RDONLY | constants.O_NONBLOCK);
+    return await calls.fstat(descriptor);
+  } catch {
+    return await cachedInputStatus(path);
+  } finally {
+    if (descriptor !== null) await closeWith(calls, descriptor);
   }
 };
 

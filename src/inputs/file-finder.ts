@@ -4,8 +4,16 @@
  * Most values and words name no file, and a stat for each would be a request to the server. So while
  * the working directory stays unchanged, one listing of it rules those out.
  */
-import { readdirSync, type BigIntStats } from 'node:fs';
-import { cachedStatus, freshStatus, stampOf, touchedNs, versionKey } from '../fs/file-stamp.ts';
+import type { BigIntStats } from 'node:fs';
+import { readdir } from 'node:fs/promises';
+import {
+  cachedInputStatus,
+  freshInputStatus,
+  stampOf,
+  touchedNs,
+  versionKey,
+} from '../fs/file-stamp.ts';
+import { Batcher } from '../ports/queues.ts';
 import type { NamedFile } from '../records/items/item.ts';
 import { HOST_PATH_BYTES_MAX } from '../records/limits.ts';
 import { bytesOfText } from '../words/bytes.ts';
@@ -20,7 +28,9 @@ export const namedFileOf = (name: string, status: BigIntStats | null): NamedFile
 export class FileFinder {
   private readonly clocks = new FileClocks();
   private stamp = '';
-  private isChecked = false;
+  private readonly checks = new Batcher(() => this.checkDirectory());
+  /** The check of the directory that follows the last `expire`. */
+  private checked: Promise<void> | null = null;
   /** The names in the working directory, in Latin-1, which keeps every byte. */
   private names: ReadonlySet<string> | null = null;
   /** The lookups of absent names since the directory last changed. */
@@ -28,32 +38,28 @@ export class FileFinder {
 
   /** Call this when commands have ended, which may have made files. */
   expire(): void {
-    this.isChecked = false;
+    this.checked = null;
   }
 
   /**
    * Undefined if the value is ruled out without a lookup. A command that has opened a file has
    * refreshed what this host caches of it.
    */
-  find(value: string): NamedFile | null | undefined {
+  async find(value: string): Promise<NamedFile | null | undefined> {
     const path = bytesOfText(value);
-    if (!this.mayExist(path)) return undefined;
-    const status = cachedStatus(path);
+    if (path.length === 0 || path.length > HOST_PATH_BYTES_MAX) return undefined;
+    const [first = ''] = path.toString('latin1').split('/', 1);
+    if (!['', '.', '..'].includes(first) && this.misses >= LOOKUPS_PER_LISTING) {
+      await (this.checked ??= this.checks.add(''));
+      if (this.names?.has(first) === false) return undefined;
+    }
+    const status = await cachedInputStatus(path);
     if (status === null) this.misses += 1;
     return namedFileOf(value, status);
   }
 
-  private mayExist(path: Buffer): boolean {
-    if (path.length === 0 || path.length > HOST_PATH_BYTES_MAX) return false;
-    const [first = ''] = path.toString('latin1').split('/', 1);
-    if (['', '.', '..'].includes(first) || this.misses < LOOKUPS_PER_LISTING) return true;
-    if (!this.isChecked) this.checkDirectory();
-    return this.names?.has(first) ?? true;
-  }
-
-  private checkDirectory(): void {
-    this.isChecked = true;
-    const status = freshStatus('.');
+  private async checkDirectory(): Promise<void> {
+    const status = await freshInputStatus('.');
     const stamp = status === null ? 'absent' : versionKey(status);
     if (this.stamp !== '' && stamp !== this.stamp) {
       this.names = null;
@@ -65,7 +71,7 @@ export class FileFinder {
     // A name that is made within the same tick would leave the stamp unchanged.
     if (this.clocks.waitMs({ device: status.dev, changedNs: touchedNs(status) }) > 0) return;
     try {
-      this.names = new Set(readdirSync('.', 'latin1'));
+      this.names = new Set(await readdir('.', 'latin1'));
     } catch {
       // The directory may be searched but not listed.
       this.misses = 0;

@@ -7,6 +7,7 @@
  */
 import { lstatSync } from 'node:fs';
 import { freshStatus } from '../fs/file-stamp.ts';
+import { lstatInput } from '../fs/input-calls.ts';
 import type { FilesOfCommand } from '../ports/inputs.ts';
 import { errnoOf } from '../records/errors.ts';
 import { isOfFileSystem } from '../records/file-failure.ts';
@@ -34,6 +35,41 @@ export const namesFile = (value: string): boolean => {
   }
 };
 
+const ANSWERS_REMEMBERED = 4096;
+
+/** Answers `namesFile` for the expansion of a command, which cannot wait, from lookups made ahead. */
+export class PathValues {
+  private readonly answers = new Map<string, boolean>();
+  /** Collects the questions of a trial expansion. */
+  private asked: Set<string> | null = null;
+
+  readonly namesFile = (value: string): boolean => {
+    if (this.asked === null) return this.answers.get(value) ?? namesFile(value);
+    this.asked.add(value);
+    return true;
+  };
+
+  /** Looks up the values that `expand` asks for, and returns what it makes of the answers. */
+  async lookUp<T>(expand: () => T): Promise<T> {
+    const asked = (this.asked = new Set<string>());
+    try {
+      const expanded = expand();
+      if (asked.size === 0) return expanded;
+    } finally {
+      this.asked = null;
+    }
+    if (this.answers.size >= ANSWERS_REMEMBERED) this.answers.clear();
+    for (const value of asked) {
+      const exists = await lstatInput(bytesOfText(value)).then(
+        (status) => status !== null,
+        (error: unknown) => isOfFileSystem(errnoOf(error) ?? ''),
+      );
+      this.answers.set(value, exists);
+    }
+    return expand();
+  }
+}
+
 const LOG_NAME = /(?:^|[/._-])(?:logs?|err|out)(?:[._-][^/]*)?$/i;
 
 /** Decides only whether a change under a command is doubted to be that command's own. */
@@ -58,7 +94,7 @@ export class NamedFiles {
   }
 
   /** Call this before the command starts. */
-  begin(parameters: Parameters | undefined): FilesOfCommand {
+  async begin(parameters: Parameters | undefined): Promise<FilesOfCommand> {
     const values = valuesOf(parameters);
     const isSample = this.isSampleDue || this.ended < FIRST_COMMANDS;
     this.isSampleDue = false;
@@ -67,15 +103,15 @@ export class NamedFiles {
     for (const { name, value } of values) {
       const shared = this.sampled.get(value);
       if (isSample || this.writtenColumns.has(name))
-        before.set(value, this.finder.find(value) ?? null);
+        before.set(value, (await this.finder.find(value)) ?? null);
       else if (shared) after.set(value, shared);
     }
     if (isSample) this.sampled = before;
     /** The earlier stamps of the files that the user may have corrected under the command. */
     const doubted = new Map<string, NamedFile>();
-    const look = (): void => {
+    const look = async (): Promise<void> => {
       for (const { name, value } of values) {
-        const file = after.has(value) ? undefined : this.finder.find(value);
+        const file = after.has(value) ? undefined : await this.finder.find(value);
         if (file === undefined) continue;
         const old = before.has(value) ? before.get(value) : file;
         const isWritten = file !== null && (!old || !matchesStamp(old, file));
@@ -85,14 +121,16 @@ export class NamedFiles {
         after.set(value, isWritten ? { ...file, written: true } : file);
       }
     };
+    let atEnd: Promise<void> | undefined;
     return {
       end: () => {
-        this.ended += 1;
-        look();
+        // A command counts once its look has told the later ones which columns are written.
+        atEnd = look().then(() => void (this.ended += 1));
       },
-      files: () => {
+      files: async () => {
+        await atEnd;
         // The listing that ruled a value out may have been older than the command's end.
-        look();
+        await look();
         return [...after].flatMap(([value, file]) => [doubted.get(value) ?? [], file ?? []].flat());
       },
     };

@@ -9,10 +9,12 @@
  * Guarantee: a command counts as having run a version only if the file had the same status before
  * its start and after its end. An edit that was taken back in between has changed that status.
  */
-import { statSync, type BigIntStats } from 'node:fs';
+import type { BigIntStats } from 'node:fs';
 import { hashFile } from '../fs/content.ts';
 import { isUnchanged } from '../fs/file-stamp.ts';
+import { statInput } from '../fs/input-calls.ts';
 import { isAbsent } from '../fs/read.ts';
+import { Batcher } from '../ports/queues.ts';
 import { UNKNOWN_VERSION } from '../records/items/item.ts';
 import type { Program } from '../records/record-kinds.ts';
 import { bytesOfText, escapeRawBytes } from '../words/bytes.ts';
@@ -28,18 +30,13 @@ export interface ProgramVersion {
 }
 
 /** An outage of the file system is no change, and a later look shows whether there was one. */
-const statusAt = (path: Buffer, last: BigIntStats | null): BigIntStats | null => {
-  try {
-    return statSync(path, { bigint: true });
-  } catch (error) {
-    return isAbsent(error) ? null : last;
-  }
-};
+const statusAt = (path: Buffer, last: BigIntStats | null): Promise<BigIntStats | null> =>
+  statInput(path).catch((error: unknown) => (isAbsent(error) ? null : last));
 
 const digestOf = async (path: Buffer, status: BigIntStats | null): Promise<string | null> => {
   const found = await hashFile(path, { maxBytes: Number.MAX_SAFE_INTEGER, follow: true });
   if (found.kind === 'unreadable') return null;
-  const isWhole = found.kind === 'content' && isUnchanged(status, statusAt(path, status));
+  const isWhole = found.kind === 'content' && isUnchanged(status, await statusAt(path, status));
   return isWhole ? found.sha256 : UNKNOWN_VERSION;
 };
 
@@ -52,24 +49,34 @@ const versionAt = (name: string, path: Buffer, status: BigIntStats | null): Prog
 
 export class ProgramWatch {
   /** As of the last look. A change replaces the array. */
-  versions: readonly ProgramVersion[];
+  versions: readonly ProgramVersion[] = [];
+  /** The last look that was asked for. */
+  looked: Promise<void>;
+  private readonly files: ReadonlyMap<string, string>;
+  private readonly looks = new Batcher(() => this.update());
 
   /** `files` maps each word that names a program to its file. */
   constructor(files: ReadonlyMap<string, string>) {
-    this.versions = [...files].map(([name, file]) => {
-      const path = bytesOfText(file);
-      return versionAt(escapeRawBytes(name), path, statusAt(path, null));
-    });
+    this.files = files;
+    this.looked = this.look();
   }
 
-  look(): void {
-    this.versions = this.versions.map((version) => {
-      const status = statusAt(version.path, version.status);
-      if (!isUnchanged(version.status, status))
-        return versionAt(version.name, version.path, status);
+  /** Resolves after a look that begins after this call. */
+  look(): Promise<void> {
+    return (this.looked = this.looks.add(''));
+  }
+
+  private async update(): Promise<void> {
+    const now = [...this.files].map(async ([name, file], at) => {
+      const version = this.versions[at];
+      const path = version?.path ?? bytesOfText(file);
+      const status = await statusAt(path, version?.status ?? null);
+      if (version === undefined || !isUnchanged(version.status, status))
+        return versionAt(escapeRawBytes(name), path, status);
       version.status = status;
       return version;
     });
+    this.versions = await Promise.all(now);
   }
 
   /** The programs that a command has run, given the `versions` from before its start. */

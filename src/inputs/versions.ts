@@ -1,9 +1,10 @@
 /** Implements VersionsPort on real files. */
 import { resolve } from 'node:path';
+import type { NamesFile } from '../command/expansion.ts';
 import type { FileWords } from '../command/file-words.ts';
 import type { VersionsPort } from '../ports/inputs.ts';
 import type { Program } from '../records/record-kinds.ts';
-import { NamedFiles, namedFileNow, namesFile } from './named-files.ts';
+import { NamedFiles, namedFileNow, PathValues } from './named-files.ts';
 import { ProgramWatch } from './program-watch.ts';
 import type { NamedFile } from '../records/items/item.ts';
 import { valuesOf } from '../records/items/values.ts';
@@ -24,7 +25,7 @@ const withinLimits = (files: readonly NamedFile[]): NamedFile[] => {
 interface Watched {
   /** They count as programs and have no file. */
   readonly constants?: readonly Program[];
-  readonly wordsOf?: FileWords;
+  readonly fileWords?: (namesFile: NamesFile) => FileWords;
   readonly warn?: (text: string) => void;
 }
 
@@ -34,25 +35,27 @@ interface Watched {
  */
 export const realVersions = (
   findPrograms: () => ReadonlyMap<string, string>,
-  { constants = [], wordsOf = () => [], warn = () => undefined }: Watched = {},
+  { constants = [], fileWords = () => () => [], warn = () => undefined }: Watched = {},
 ): VersionsPort & { readonly forget: () => void } => {
   const finder = new FileFinder();
   const ofValues = new NamedFiles(finder);
   const ofWords = new WordFiles(finder, warn);
+  const paths = new PathValues();
+  const wordsOf = fileWords(paths.namesFile);
   let hasWarned = false;
   let made: ProgramWatch | undefined;
   const watch = (): ProgramWatch => (made ??= new ProgramWatch(findPrograms()));
-  const beginFiles: VersionsPort['beginFiles'] = (item) => {
+  const beginFiles: VersionsPort['beginFiles'] = async (item) => {
     const isWatched = (word: string): boolean =>
       valuesOf(item.parameters).some(({ value }) => value === word) ||
       watch().versions.some(({ name }) => name === word) ||
       resolve(word) === resolve(item.path);
-    const words = wordsOf(item).filter((word) => !isWatched(word));
-    const parts = [ofValues.begin(item.parameters), ofWords.begin(words)];
+    const words = (await paths.lookUp(() => wordsOf(item))).filter((word) => !isWatched(word));
+    const parts = await Promise.all([ofValues.begin(item.parameters), ofWords.begin(words)]);
     return {
       end: () => parts.forEach((part) => part.end()),
-      files: () => {
-        const all = parts.flatMap((part) => part.files());
+      files: async () => {
+        const all = (await Promise.all(parts.map((part) => part.files()))).flat();
         const kept = withinLimits(all);
         if (kept.length < all.length && !hasWarned) {
           hasWarned = true;
@@ -66,18 +69,18 @@ export const realVersions = (
   };
   return {
     look: () => {
-      made?.look();
-      watch();
       for (const each of [finder, ofValues, ofWords]) each.expire();
+      return watch().look();
     },
-    beginCommand: () => {
+    beginCommand: async () => {
       const begun = watch();
+      await begun.looked;
       const { versions } = begun;
       return async () => [...(await begun.since(versions)), ...constants];
     },
     forget: () => (made = undefined),
     beginFiles,
     namedFileNow,
-    namesFile,
+    namesFile: paths.namesFile,
   };
 };

@@ -5,14 +5,17 @@
  * A file that several commands name is stamped once for each look. A command's two stamps then
  * enclose more than its own time, so a command that writes a file never seems to have only read it.
  */
-import { constants, readSync } from 'node:fs';
-import { closeQuietly, openFresh } from '../fs/read.ts';
+import { constants } from 'node:fs';
+import { freshInputStatus } from '../fs/file-stamp.ts';
+import { pooledInputCalls } from '../fs/input-calls.ts';
+import { closeWith, openWith } from '../fs/read.ts';
 import type { FilesOfCommand } from '../ports/inputs.ts';
+import { SerialQueue } from '../ports/queues.ts';
 import type { NamedFile } from '../records/items/item.ts';
 import { matchesStamp } from '../records/items/stamp.ts';
 import { bytesOfText, escapeRawBytes } from '../words/bytes.ts';
-import type { FileFinder } from './file-finder.ts';
-import { isLikeLog, namedFileNow } from './named-files.ts';
+import { namedFileOf, type FileFinder } from './file-finder.ts';
+import { isLikeLog } from './named-files.ts';
 
 const WORDS_REMEMBERED = 4096;
 const TAIL_BYTES = 256;
@@ -23,17 +26,22 @@ interface Seen {
   readonly tail: Buffer | null;
 }
 
-/** The bytes that are now where the file ended when it was stamped. */
-const tailOf = ({ name, bytes }: NamedFile): Buffer | null => {
+/** The bytes that are now where the file ended when it was stamped. The read may start a recall. */
+const tailOf = async ({ name, bytes }: NamedFile): Promise<Buffer | null> => {
+  const calls = pooledInputCalls;
   const tail = Buffer.alloc(Math.min(bytes, TAIL_BYTES));
   let descriptor: number | null = null;
   try {
-    descriptor = openFresh(bytesOfText(name), constants.O_RDONLY | constants.O_NONBLOCK);
-    return tail.subarray(0, readSync(descriptor, tail, 0, tail.length, bytes - tail.length));
+    descriptor = await openWith(
+      calls,
+      bytesOfText(name),
+      constants.O_RDONLY | constants.O_NONBLOCK,
+    );
+    return tail.subarray(0, await calls.read(descriptor, tail, bytes - tail.length));
   } catch {
     return null;
   } finally {
-    if (descriptor !== null) closeQuietly(descriptor);
+    if (descriptor !== null) await closeWith(calls, descriptor);
   }
 };
 
@@ -44,8 +52,10 @@ export class WordFiles {
   private readonly recent = new Set<string>();
   /** The last stamps of shared words, and those among them that are of the present look. */
   private readonly seen = new Map<string, Seen | null>();
-  private readonly fresh = new Set<string>();
-  private readonly appended = new Map<Seen, boolean>();
+  private readonly fresh = new Map<string, Promise<Seen | null>>();
+  /** However many commands wait for a file, it occupies one thread. */
+  private readonly stamping = new SerialQueue();
+  private readonly appended = new Map<Seen, Promise<boolean>>();
   /** The shared files that a command has left unchanged. */
   private readonly read = new Set<string>();
   /** The files that are certainly output. */
@@ -66,48 +76,61 @@ export class WordFiles {
   }
 
   /** Call this before the command starts. */
-  begin(words: readonly string[]): FilesOfCommand {
+  async begin(words: readonly string[]): Promise<FilesOfCommand> {
     const isFirst = this.recent.size === 0;
     const repeated = new Set(words.filter((word) => this.recent.has(word)));
-    const before = words.map((word) =>
-      isFirst || repeated.has(word) ? this.shared(word) : this.own(word),
-    );
     for (const word of words) this.recent.add(word);
-    let atEnd: (Seen | null)[] = [];
+    const before = await Promise.all(
+      words.map((word) => (isFirst || repeated.has(word) ? this.shared(word) : this.own(word))),
+    );
+    let atEnd: (Promise<Seen | null> | null)[] = [];
+    const entriesAt = async (word: string, at: number): Promise<NamedFile[]> => {
+      const after = repeated.has(word)
+        ? await this.shared(word)
+        : ((await atEnd[at]) ?? (await this.own(word)));
+      if (after === null) return [];
+      return this.entriesOf(before[at] ?? null, after.file, repeated.has(word));
+    };
     return {
       end: () => {
         atEnd = words.map((word, at) =>
           repeated.has(word) || !before[at] ? null : this.own(word),
         );
       },
-      files: () =>
-        words.flatMap((word, at) => {
-          const after = repeated.has(word) ? this.shared(word) : (atEnd[at] ?? this.own(word));
-          if (after === null) return [];
-          return this.entriesOf(before[at] ?? null, after.file, repeated.has(word));
-        }),
+      files: async () => (await Promise.all(words.map(entriesAt))).flat(),
     };
   }
 
-  private own(word: string): Seen | null {
-    const file = this.finder.find(word);
+  private async own(word: string): Promise<Seen | null> {
+    const file = await this.finder.find(word);
     return file ? { file, tail: null } : null;
   }
 
-  private shared(word: string): Seen | null {
+  private shared(word: string): Promise<Seen | null> {
+    const now = this.fresh.get(word) ?? this.stamping.run(() => this.stamp(word), word);
+    this.fresh.set(word, now);
+    return now;
+  }
+
+  private async stamp(word: string): Promise<Seen | null> {
     const last = this.seen.get(word) ?? null;
-    if (this.fresh.has(word)) return last;
-    this.fresh.add(word);
-    const cached = this.finder.find(word);
+    const cached = await this.finder.find(word);
     // No command has opened it yet, and so made this host learn of a recent edit.
-    const file = cached && last === null ? namedFileNow(word) : cached;
+    const file =
+      cached && last === null
+        ? namedFileOf(word, await freshInputStatus(bytesOfText(word)))
+        : cached;
     if (file && last !== null && matchesStamp(last.file, file)) return last;
-    const now = file ? { file, tail: tailOf(file) } : null;
+    const now = file ? { file, tail: await tailOf(file) } : null;
     this.seen.set(word, now);
     return now;
   }
 
-  private entriesOf(before: Seen | null, after: NamedFile, isShared: boolean): NamedFile[] {
+  private async entriesOf(
+    before: Seen | null,
+    after: NamedFile,
+    isShared: boolean,
+  ): Promise<NamedFile[]> {
     const written = { ...after, written: true } as const;
     if (before === null) {
       this.made.add(after.name);
@@ -117,7 +140,7 @@ export class WordFiles {
       if (this.seen.has(after.name)) this.read.add(after.name);
       return [after];
     }
-    const isAppended = after.bytes > before.file.bytes && this.keepsTail(before);
+    const isAppended = after.bytes > before.file.bytes && (await this.keepsTail(before));
     const wasRead = this.read.has(after.name);
     if (isAppended && isLikeLog(before.file)) this.made.add(after.name);
     // A rewritten input makes its readers outdated, which needs no warning.
@@ -125,9 +148,10 @@ export class WordFiles {
     return isAppended ? [written] : [before.file, written];
   }
 
-  private keepsTail(seen: Seen): boolean {
+  private async keepsTail(seen: Seen): Promise<boolean> {
     const { file, tail } = seen;
-    const keeps = this.appended.get(seen) ?? (tail !== null && tailOf(file)?.equals(tail) === true);
+    if (tail === null) return false;
+    const keeps = this.appended.get(seen) ?? tailOf(file).then((now) => now?.equals(tail) === true);
     this.appended.set(seen, keeps);
     return keeps;
   }

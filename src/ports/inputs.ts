@@ -259,17 +259,17 @@ export interface FilesOfCommand {
   /** Call this as soon as the command has ended. */
   end(): void;
   /** Call this after the next look. */
-  files(): NamedFile[];
+  files(): Promise<NamedFile[]>;
 }
 
 /** The programs of the command and the files that values name, on this host. */
 export interface VersionsPort {
   /** Looks for changes. The other calls answer as of the last look, or later. */
-  look(): void;
+  look(): Promise<void>;
   /** Returns a function that gives the programs that a command has run which starts after this call. */
-  beginCommand(): () => Promise<Program[]>;
-  /** Call this before the command starts. */
-  beginFiles(item: Lease & { readonly id: string; readonly path: string }): FilesOfCommand;
+  beginCommand(): Promise<() => Promise<Program[]>>;
+  /** Await this before the command starts. It waits for a named file that must be recalled. */
+  beginFiles(item: Lease & { readonly id: string; readonly path: string }): Promise<FilesOfCommand>;
   /** Only with `--setup`: resolves once it has succeeded here and its programs are followed. */
   readonly setUp?: Promise<void>;
   /** Bypasses this host's cache. Null unless the name is that of a regular file. */

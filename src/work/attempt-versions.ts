@@ -39,7 +39,7 @@ export class VersionRecorder {
   private readonly versions: VersionsContext;
   private lookedAtMs = -Infinity;
   /** The commands that have ended since the last look. */
-  private waiting: (() => void)[] = [];
+  private waiting: ((looked: Promise<void>) => void)[] = [];
   private isLookDue = false;
   private marked: Promise<void> | null = null;
   private readonly reportedPrograms = new Set<string>();
@@ -52,18 +52,18 @@ export class VersionRecorder {
     this.versions = versions;
   }
 
-  /** Call this before the command starts. */
-  begin(lease: Lease, opened: { readonly path: string }): VersionsAtEnd {
+  /** Await this before the command starts. */
+  async begin(lease: Lease, opened: { readonly path: string }): Promise<VersionsAtEnd> {
     const { clock, corpus } = this.context;
     const { port } = this.versions;
     if (clock.now() - this.lookedAtMs >= LOOK_MS) this.look();
-    const programsRun = port.beginCommand();
-    const named = port.beginFiles({ ...lease, id: contentOf(lease), path: opened.path });
+    const programsRun = await port.beginCommand();
+    const named = await port.beginFiles({ ...lease, id: contentOf(lease), path: opened.path });
     return async (mayWait) => {
       named.end();
       const inputCheck = corpus.hasChanged?.(opened);
       await this.nextLook(mayWait);
-      const namedFiles = named.files();
+      const namedFiles = await named.files();
       const programs = this.differing(await programsRun());
       const hasChanged = (await inputCheck) === true;
       if (hasChanged) this.reportInput(lease);
@@ -79,8 +79,8 @@ export class VersionRecorder {
 
   private look(): void {
     this.lookedAtMs = this.context.clock.now();
-    this.versions.port.look();
-    for (const resume of this.waiting.splice(0)) resume();
+    const looked = this.versions.port.look();
+    for (const resume of this.waiting.splice(0)) resume(looked);
   }
 
   private nextLook(mayWait: boolean): Promise<void> {
@@ -136,6 +136,7 @@ export class VersionRecorder {
 
 /** The programs as they are now, without those that cannot be read. */
 export const presentPrograms = async (port: VersionsPort): Promise<Program[]> => {
-  port.look();
-  return (await port.beginCommand()()).filter(({ sha256 }) => sha256 !== UNKNOWN_VERSION);
+  await port.look();
+  const programsRun = await port.beginCommand();
+  return (await programsRun()).filter(({ sha256 }) => sha256 !== UNKNOWN_VERSION);
 };

@@ -537,7 +537,8 @@ export class Work {
     let versionsAtEnd: Running['versionsAtEnd'];
     do {
       await this.context.awaitMayStart();
-      versionsAtEnd = this.versions?.begin(lease, opened);
+      versionsAtEnd = await this.versions?.begin(lease, opened);
+      await this.context.awaitMayStart();
     } while (this.context.isSilent?.() === true);
     if (!mayStart(this.gate) || this.context.ledger.wasRevoked(lease))
       return this.cancelStart(worker, lease, out !== null);

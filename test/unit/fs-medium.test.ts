@@ -129,6 +129,14 @@ describe('a register synced behind its writes', () => {
       numbers.push(descriptor);
       calls.push(done);
     });
+    test.mock.method(
+      fs,
+      'ftruncate',
+      (descriptor: number, length: number, done: (error: null) => void) => {
+        fs.ftruncateSync(descriptor, length);
+        done(null);
+      },
+    );
     syncBuiltinESMExports();
     test.after(() => {
       test.mock.restoreAll();
@@ -145,6 +153,7 @@ describe('a register synced behind its writes', () => {
     assert.equal(held.calls.length, 1);
     held.calls[0]?.(null);
     assert.equal(held.calls.length, 2, 'what was written meanwhile is synced');
+    assert.equal(fs.statSync(path).size, 2 * CAPACITY + 3, 'with the length of the last write');
     held.calls[1]?.(null);
     assert.equal(held.calls.length, 2);
     register.write(lineOf('4', CAPACITY), 4);

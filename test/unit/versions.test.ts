@@ -26,10 +26,10 @@ test('a program that is edited and restored under a command counts as unknown; a
   write('first');
   const port = realVersions(() => new Map([['./solve', path]]));
   const during = async (action: () => unknown): Promise<string | undefined> => {
-    const programsRun = port.beginCommand();
+    const programsRun = await port.beginCommand();
     await programsRun();
     await action();
-    port.look();
+    await port.look();
     return (await programsRun())[0]?.sha256;
   };
   const first = contentDigest(Buffer.from('first'));
@@ -50,13 +50,13 @@ test('quick commands share one look, which comes after their end', async () => {
   let wake = (): void => undefined;
   const clock = { now: () => 0, sleep: () => new Promise<void>((resolve) => (wake = resolve)) };
   const port: VersionsPort = {
-    look: () => void (looks += 1),
-    beginCommand: () => async () => [],
-    beginFiles: () => {
+    look: async () => void (looks += 1),
+    beginCommand: async () => async () => [],
+    beginFiles: async () => {
       let atEnd = '';
       return {
         end: () => (atEnd = `${looks}`),
-        files: () => [{ name: 'a', bytes: looks, modifiedNs: atEnd }],
+        files: async () => [{ name: 'a', bytes: looks, modifiedNs: atEnd }],
       };
     },
     namedFileNow: () => null,
@@ -71,7 +71,8 @@ test('quick commands share one look, which comes after their end', async () => {
       mark: async () => void (marks += 1),
     },
   );
-  const end = (mayWait: boolean) => recorder.begin({} as Lease, { path: '' })(mayWait);
+  const end = async (mayWait: boolean) =>
+    (await recorder.begin({} as Lease, { path: '' }))(mayWait);
   const ends = Array.from({ length: 100 }, () => end(true));
   await turn();
   wake();
@@ -89,23 +90,26 @@ test('a listing that rules out most values hides no file, not even a new one', a
     for (const name of ['é.dat', 'sub/b']) fs.writeFileSync(name, name);
     const finder = new FileFinder();
     const files = new NamedFiles(finder);
-    const named = (...values: string[]): string[] => {
+    const named = async (...values: string[]): Promise<string[]> => {
       finder.expire();
       files.expire();
       const parameters = values.map((value, at) => ({ name: `${at + 1}`, value }));
-      const command = files.begin(parameters);
+      const command = await files.begin(parameters);
       command.end();
-      return command.files().map(({ name }) => name);
+      return (await command.files()).map(({ name }) => name);
     };
     for (let round = 0; round < 2; round++) {
-      for (let value = 0; value < 50; value++) assert.deepEqual(named(`${value}`), []);
+      for (let value = 0; value < 50; value++) assert.deepEqual(await named(`${value}`), []);
       // Longer than a tick of the file system's clock, after which a listing may be made.
       await sleep(30);
     }
     const real = ['é.dat', 'sub/b', './é.dat', join(process.cwd(), 'sub/b')];
-    assert.deepEqual(named(...real, 'sub', '', '/dev/null', 'é.dat/x', 'x'.repeat(5000)), real);
+    assert.deepEqual(
+      await named(...real, 'sub', '', '/dev/null', 'é.dat/x', 'x'.repeat(5000)),
+      real,
+    );
     fs.writeFileSync('7', '');
-    assert.deepEqual(named('7', '7'), ['7']);
+    assert.deepEqual(await named('7', '7'), ['7']);
   } finally {
     process.chdir(before);
   }

@@ -47,13 +47,13 @@ const jobOn = (context: TestContext, name = 'file') => {
     rewrite: () => writeFileSync(path, `${(version += 1)}`.repeat(100 * version)),
   };
   actions.rewrite();
-  const run = (...during: (keyof typeof actions)[]): void => {
+  const run = async (...during: (keyof typeof actions)[]): Promise<void> => {
     for (const action of during) {
-      const command = files.begin([path]);
+      const command = await files.begin([path]);
       actions[action]();
       command.end();
       files.expire();
-      results.push({ namedFiles: command.files() } as AttemptResult);
+      results.push({ namedFiles: await command.files() } as AttemptResult);
     }
   };
   const outdated = (): number[] => {
@@ -64,78 +64,81 @@ const jobOn = (context: TestContext, name = 'file') => {
   return { ...actions, run, outdated, warnings };
 };
 
-test('a reference that is replaced under a command makes that item and the earlier ones outdated', (t) => {
+test('a reference that is replaced under a command makes that item and the earlier ones outdated', async (t) => {
   const job = jobOn(t);
-  job.run('read', 'rewrite', 'read');
+  await job.run('read', 'rewrite', 'read');
   assert.deepEqual(job.outdated(), [1, 1, 0]);
   job.append();
   assert.deepEqual(job.outdated(), [1, 1, 1]);
 });
 
-test('a common log makes no item outdated, whoever writes to it later', (t) => {
+test('a common log makes no item outdated, whoever writes to it later', async (t) => {
   const job = jobOn(t, 'all.log');
-  job.run('append', 'append');
+  await job.run('append', 'append');
   job.rewrite();
   assert.deepEqual([job.outdated(), job.warnings], [[0, 0], []]);
   const rare = jobOn(t, 'warnings.log');
-  rare.run('read', 'append', 'read');
+  await rare.run('read', 'append', 'read');
   rare.append();
   assert.deepEqual(rare.outdated(), [0, 0, 0], 'only one command has written to it');
   const other = jobOn(t, 'genome.fa');
-  other.run('append', 'append');
+  await other.run('append', 'append');
   assert.equal(other.warnings.length, 1, 'it may be an input');
 });
 
-test('a change that may be a command’s or the user’s causes a warning and no rerun', (t) => {
+test('a change that may be a command’s or the user’s causes a warning and no rerun', async (t) => {
   for (const during of [
     ['read', 'append', 'read'],
     ['rewrite', 'rewrite', 'rewrite'],
   ] as const) {
     const job = jobOn(t);
-    job.run(...during);
+    await job.run(...during);
     assert.deepEqual([job.outdated(), job.warnings.length], [[0, 0, 0], 1]);
     job.rewrite();
     assert.deepEqual(job.outdated(), [1, 1, 1], 'the file is still watched');
   }
 });
 
-test('quick commands do not each look at a file that they share, as a word or as a value', (t) => {
+test('quick commands do not each look at a file that they share, as a word or as a value', async (t) => {
   const path = join(ground(t).inputs, 'reference');
   writeFileSync(path, 'x');
   const finder = new FileFinder();
   const { mock } = t.mock.method(finder, 'find');
   const [words, values] = [new WordFiles(finder, assert.fail), new NamedFiles(finder)];
-  const lookupsAfter = (commands: number): number => {
+  const lookupsAfter = async (commands: number): Promise<number> => {
     for (let count = 0; count < commands; count += 1)
-      for (const command of [words.begin([path]), values.begin([{ name: 'ref', value: path }])]) {
+      for (const command of [
+        await words.begin([path]),
+        await values.begin([{ name: 'ref', value: path }]),
+      ]) {
         command.end();
-        assert.deepEqual(command.files(), [namedFileNow(path)]);
+        assert.deepEqual(await command.files(), [namedFileNow(path)]);
       }
     return mock.callCount();
   };
-  assert.equal(lookupsAfter(20), lookupsAfter(200));
+  assert.equal(await lookupsAfter(20), await lookupsAfter(200));
 });
 
-test('a row’s file that changes under its command makes it outdated once, if other rows only read', (t) => {
+test('a row’s file that changes under its command makes it outdated once, if other rows only read', async (t) => {
   const { inputs } = ground(t);
   const files = new NamedFiles(new FileFinder());
   const present = { programs: [], namedFile: namedFileNow, uses: new FileUses() };
-  const run = (name: string, isEdited: boolean): AttemptResult => {
+  const run = async (name: string, isEdited: boolean): Promise<AttemptResult> => {
     const parameters = [{ name: 'reads', value: join(inputs, name) }];
-    const command = files.begin(parameters);
+    const command = await files.begin(parameters);
     if (isEdited) appendFileSync(join(inputs, name), 'more');
     command.end();
-    const result = { parameters, namedFiles: command.files() } as AttemptResult;
+    const result = { parameters, namedFiles: await command.files() } as AttemptResult;
     present.uses.note(result, present, true);
     return result;
   };
   for (const name of ['ann', 'bob']) writeFileSync(join(inputs, name), name);
-  const corrected = run('bob', true);
+  const corrected = await run('bob', true);
   assert.equal(editedSince(corrected, [], present).length, 0);
-  run('ann', false);
+  await run('ann', false);
   assert.equal(editedSince(corrected, [], present).length, 1);
-  assert.equal(editedSince(run('bob', true), [], present).length, 0);
-  const early = run('cy', false);
+  assert.equal(editedSince(await run('bob', true), [], present).length, 0);
+  const early = await run('cy', false);
   writeFileSync(join(inputs, 'cy'), 'arrived');
   assert.deepEqual(
     [early, corrected].map((each) => appearedSince(each, present).length),

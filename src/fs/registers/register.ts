@@ -12,7 +12,7 @@
  *
  * After a failure, the next write reopens the file by name, because a stale handle never recovers.
  */
-import { closeSync, constants, fsync, fsyncSync, ftruncateSync } from 'node:fs';
+import { closeSync, constants, fsync, fsyncSync, ftruncate, ftruncateSync } from 'node:fs';
 import { invariant } from '../../records/assert.ts';
 import { storeError } from '../../records/errors.ts';
 import type { RegisterWriter } from '../../ports/directory.ts';
@@ -35,6 +35,8 @@ class RegisterFile implements RegisterWriter {
   /** The error of a background sync. The next write throws it. */
   #syncError: Error | null = null;
   #hasFailed = false;
+  /** The length that belongs to the last write. */
+  #length = 0;
   /** For each line, whether the file holds only padding after the line's first page. */
   readonly #isShort = [false, false];
   readonly #padding: Buffer;
@@ -59,8 +61,8 @@ class RegisterFile implements RegisterWriter {
       const descriptor = this.#reopenAfterFailure(this.#descriptor);
       writeAllAt(descriptor, this.#partToWrite(line, sequence % 2), (sequence % 2) * capacity);
       const mode = this.#syncMode();
-      if (mode !== 'none')
-        ftruncateSync(descriptor, 2 * capacity + (sequence % REGISTER_TAIL_MODULUS));
+      this.#length = 2 * capacity + (sequence % REGISTER_TAIL_MODULUS);
+      if (mode === 'before') ftruncateSync(descriptor, this.#length);
       const syncError = this.#syncError;
       this.#syncError = null;
       if (syncError !== null) throw syncError;
@@ -94,21 +96,22 @@ class RegisterFile implements RegisterWriter {
     return fresh;
   }
 
-  /** Runs one background sync at a time. A write during a sync schedules another one. */
+  /** Sets the length and syncs, one at a time. A write meanwhile schedules another round. */
   #syncInBackground(descriptor: number): void {
     if (this.#syncing !== 'no') {
       this.#syncing = 'again';
       return;
     }
     this.#syncing = 'yes';
-    fsync(descriptor, (error) => {
+    const end = (error: Error | null): void => {
       const isDue = this.#syncing === 'again';
       this.#syncing = 'no';
       this.#syncError ??= error;
       // If `close` was called during the sync, it left the descriptor to be closed here.
       if (this.#descriptor === null) closeQuietly(descriptor);
       else if (isDue && error === null) this.#syncInBackground(descriptor);
-    });
+    };
+    ftruncate(descriptor, this.#length, (error) => (error ? end(error) : fsync(descriptor, end)));
   }
 
   close(): void {

@@ -36,7 +36,8 @@ import {
 import { foundInput, refusedInput, shortened, whyNotName } from './entry.ts';
 import type { ListSource } from '../lists/list.ts';
 import { ListedInputs } from '../lists/list-inputs.ts';
-import { inTurn, shuffled, withFlushes } from './pacing.ts';
+import { overlapping } from './overlapping-reads.ts';
+import { withFlushes } from './pacing.ts';
 import { OpenedFiles } from './opened-files.ts';
 import { InputOrder, type Place } from './order.ts';
 import { InputReader, isDirectoryAt, isDirectoryItem, type ReaderOptions } from './reader.ts';
@@ -57,8 +58,6 @@ export interface InputsOptions extends ReaderOptions {
   readonly isNull: boolean;
 }
 
-/** This many files are stored concurrently, so that they share directory syncs. */
-const STORE_BATCH = 32;
 /**
  * The scan yields to the event loop after this many names. A file read counts as NAMES_PER_READ
  * names.
@@ -196,7 +195,7 @@ export class Inputs {
     let changed: FoundInput | null = null;
     let why = 'does not exist';
     for (const path of new Set([...places, ...elsewhere])) {
-      if (isDirectory && isDirectoryAt(path)) return { path };
+      if (isDirectory && (await isDirectoryAt(path))) return { path };
       if (isDirectory) continue;
       let status: BigIntStats | undefined;
       const onStatus = (seen: BigIntStats): void => void (status = seen);
@@ -282,9 +281,7 @@ export class Inputs {
     share: ScanShare,
     { seen, order }: { readonly seen: Set<string>; readonly order: InputOrder },
   ): AsyncIterable<ScanEntry> {
-    const { sources } = this.options;
     const absent: PlacedInput[] = [];
-    const long: PlacedInput[] = [];
     const withOrigin = (entry: ScanEntry, { origin }: ListedInput): ScanEntry =>
       entry.kind === 'refused' && share.only !== undefined ? { ...entry, origin } : entry;
     const read = async ({ input, place }: PlacedInput): Promise<ScanEntry | null> => {
@@ -292,6 +289,28 @@ export class Inputs {
       if (scanned === null) absent.push({ input, place });
       return scanned && withOrigin(scanned, input);
     };
+    const isLong = async ({ input }: PlacedInput): Promise<boolean> =>
+      share.overlaps === true && this.reader.isLongRead(input.path);
+    const { bytesRead } = this.reader.identifier;
+    yield* overlapping(this.ownAmong(inputs, share, { seen, order }), { read, isLong, bytesRead });
+    if (share.signal?.aborted === true) return;
+    for (const { input } of absent) share.listed?.(listedAs(input));
+    const still = new Set(await stillListed(absent.map(({ input }) => input)));
+    for (const { input, place } of absent)
+      if (still.has(input))
+        yield withOrigin(
+          (await this.reader.read(input, { place })) ??
+            refusedInput(input.name, { kind: 'absent', text: 'does not exist' }),
+          input,
+        );
+  }
+
+  private async *ownAmong(
+    inputs: readonly ListedInput[],
+    share: ScanShare,
+    { seen, order }: { readonly seen: Set<string>; readonly order: InputOrder },
+  ): AsyncIterable<PlacedInput> {
+    const { sources } = this.options;
     let effort = 0;
     for (const input of inputs) {
       if (++effort >= NAMES_PER_TURN) {
@@ -308,23 +327,8 @@ export class Inputs {
       const place = order.next(input.name, input.origin);
       if (rankOfOrigin(input.origin, share.size) !== share.rank) continue;
       effort += NAMES_PER_READ;
-      if (share.overlaps === true && this.reader.isLongRead(input.path)) {
-        long.push({ input, place });
-        continue;
-      }
-      const scanned = await read({ input, place });
-      if (scanned !== null) yield scanned;
+      yield { input, place };
     }
-    for (const placed of shuffled(long)) yield* inTurn([read(placed)]);
-    for (const { input } of absent) share.listed?.(listedAs(input));
-    const still = new Set(await stillListed(absent.map(({ input }) => input)));
-    for (const { input, place } of absent)
-      if (still.has(input))
-        yield withOrigin(
-          (await this.reader.read(input, { place })) ??
-            refusedInput(input.name, { kind: 'absent', text: 'does not exist' }),
-          input,
-        );
   }
 
   private async *watch(share: ScanShare): AsyncIterable<ScanEntry> {
@@ -344,18 +348,16 @@ export class Inputs {
         }
         const found = await this.reader.persist(() => watched.poll(share));
         if (share.rank === 0) this.remarkOnWatched(watched);
-        for (let start = 0; start < found.length; start += STORE_BATCH) {
-          const batch = found.slice(start, start + STORE_BATCH);
-          yield* inTurn(
-            batch.map(async (input) => {
-              if (!isWanted(input, share)) return null;
-              const entry = await this.reader.read(input, { isWatched: true });
-              if (!input.isUnchanged()) return null;
-              if (entry?.kind !== 'input') return entry;
-              return { ...entry, input: { ...entry.input, ...input.version } };
-            }),
-          );
-        }
+        yield* overlapping(found, {
+          bytesRead: this.reader.identifier.bytesRead,
+          read: async (input) => {
+            if (!isWanted(input, share)) return null;
+            const entry = await this.reader.read(input, { isWatched: true });
+            if (!input.isUnchanged()) return null;
+            if (entry?.kind !== 'input') return entry;
+            return { ...entry, input: { ...entry.input, ...input.version } };
+          },
+        });
         yield { kind: 'pause' };
         await watched.wait(share.signal);
       }

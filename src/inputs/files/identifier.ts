@@ -10,7 +10,7 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileStatus, hashFile, type ContentOptions } from '../../fs/content.ts';
-import type { FileStatus } from '../../fs/file-stamp.ts';
+import { fileStatusOf, type FileStatus } from '../../fs/file-stamp.ts';
 import type { EnteredJob, KnownVersion, OpenedItem } from '../../ports/inputs.ts';
 import type { ContentFacts, ContentRefusal } from '../../ports/output-files.ts';
 import { SerialQueue } from '../../ports/queues.ts';
@@ -19,6 +19,7 @@ import { cutToSeconds } from '../../records/items/stamp.ts';
 import { HASHED_BYTES_MAX } from '../../records/limits.ts';
 import { isOncePerContent, type IdentifiedContent } from './entry.ts';
 import { FileClocks } from './file-clocks.ts';
+import { stalls } from './overlapping-reads.ts';
 import { ReadingProgress } from './reading-progress.ts';
 
 export interface IdentifierOptions {
@@ -45,7 +46,7 @@ export interface InputFile {
 
 /** How a file gets into the job's input store. */
 export interface Copying {
-  readonly exists: (id: string) => boolean;
+  readonly exists: (id: string) => Promise<boolean>;
   /** `isNew` means that the store is unlikely to have the content. */
   readonly add: (
     options: Pick<ContentOptions, 'signal' | 'onRead'> & { readonly isNew?: boolean },
@@ -64,7 +65,7 @@ const stampOf = ({ changedNs, inode }: FileStatus): Stamp => ({
 
 /** A file of one block is always read, which costs no more than recording and comparing its time. */
 const BLOCK_BYTES = 4096;
-/** Files of this size are read one at a time, so that the first of them is known early. */
+/** Files of this size are read one at a time, so that the first of them is known early, unless one stalls. */
 export const SLOW_READ_BYTES = 1024 * 1024;
 /** For a file of this size it pays to avoid that two masters read it. */
 export const LONG_READ_BYTES = 16 * 1024 * 1024;
@@ -99,8 +100,17 @@ export class ContentIdentifier {
       return this.read(file, status, copying && ((options) => copying.add({ ...options, isNew })));
     };
     if (status.bytes < SLOW_READ_BYTES) return identify();
-    return this.slowReads.run(identify);
+    return new Promise((resolve) => {
+      void this.slowReads.run(() => {
+        const found = identify();
+        resolve(found);
+        return stalls(found, this.bytesRead);
+      });
+    });
   }
+
+  /** Grows while any large file is read. */
+  readonly bytesRead = (): number => this.progress.totalBytes;
 
   /** The content that the file of an item has now. */
   async verify(file: InputFile, item: OpenedItem, isScanned: boolean): Promise<Identified> {
@@ -126,12 +136,18 @@ export class ContentIdentifier {
   ): Promise<FileStatus | Identified> {
     const maxBytes = this.options.bytesMax;
     if (copying === undefined) {
+      let opened: FileStatus | undefined;
       const found = await hashFile(path, {
         maxBytes: Math.min(maxBytes, BLOCK_BYTES),
         follow: true,
-        onStatus,
+        onStatus: (status) => {
+          opened = fileStatusOf(status);
+          onStatus?.(status);
+        },
       });
       if (found.kind !== 'too-large') return found;
+      if (opened !== undefined && opened.bytes > BLOCK_BYTES && opened.bytes <= maxBytes)
+        return opened;
     }
     const status = await fileStatus(path, { maxBytes, follow: true });
     const isBlock = status.kind === 'status' && status.bytes <= BLOCK_BYTES;
@@ -174,7 +190,7 @@ export class ContentIdentifier {
       version = unchangedAmong(this.versionsOf(file, status).filter(isHashed));
     }
     if (version === null) return null;
-    const lacksCopy = !version.isFinished && copying?.exists(version.id) === false;
+    const lacksCopy = !version.isFinished && (await copying?.exists(version.id)) === false;
     return lacksCopy ? null : recalled(version, status);
   }
 

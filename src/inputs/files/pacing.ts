@@ -1,5 +1,4 @@
 /** Passes inputs on as soon as they are known, so that commands run while a scan still reads. */
-import { randomInt } from 'node:crypto';
 import type { ScanEntry } from '../../ports/inputs.ts';
 import { LONG_READ_BYTES } from './identifier.ts';
 
@@ -41,26 +40,3 @@ export async function* withFlushes(
     await iterator.return?.();
   }
 }
-
-/** Yields the results of concurrent reads in order, each without waiting for the later ones. */
-export async function* inTurn(
-  reads: readonly Promise<ScanEntry | null>[],
-): AsyncIterable<ScanEntry> {
-  // A later read may fail before its turn, and then throws in the loop below.
-  const ended = Promise.allSettled(reads);
-  try {
-    for (const read of reads) {
-      const entry = await read;
-      if (entry !== null) yield entry;
-    }
-  } finally {
-    await ended;
-  }
-}
-
-/** Masters that read the same files in different orders rarely read one at the same time. */
-export const shuffled = <T>(values: readonly T[]): T[] =>
-  values
-    .map((value) => ({ value, order: randomInt(2 ** 32) }))
-    .toSorted((a, b) => a.order - b.order)
-    .map(({ value }) => value);

@@ -6,7 +6,10 @@
  * directory. Other listed files are copied, and the copy keeps the input's file name. Watched
  * files, and files whose names had to be escaped, are always copied.
  */
-import { accessSync, constants, lstatSync, statSync } from 'node:fs';
+import { constants, statSync } from 'node:fs';
+import { access } from 'node:fs/promises';
+import { cachedInputStatus } from '../../fs/file-stamp.ts';
+import { lstatInput, statInput } from '../../fs/input-calls.ts';
 import type { FoundInput, ScanEntry, ScanShare } from '../../ports/inputs.ts';
 import { directoryContent } from '../../records/items/item-key.ts';
 import { outsideOwnDirectories, type ListedInput } from './directories.ts';
@@ -51,13 +54,8 @@ interface Reading {
   readonly isWatched?: boolean;
 }
 
-export const isDirectoryAt = (path: string | Buffer): boolean => {
-  try {
-    return statSync(path).isDirectory();
-  } catch {
-    return false;
-  }
-};
+export const isDirectoryAt = async (path: string | Buffer): Promise<boolean> =>
+  (await cachedInputStatus(path))?.isDirectory() === true;
 
 /**
  * Whether an item is a listed directory, identified by its origin or, in an older job, by its name.
@@ -103,7 +101,9 @@ export class InputReader {
       return refusedInput(name, { kind: 'not-a-file', text: 'is not a regular file' });
     const mayBeUnshared = isListed || this.options.copiesUnshared === true;
     const isStored =
-      isWatched || typeof path !== 'string' || (mayBeUnshared && !this.isSeenByOthers(path));
+      isWatched ||
+      typeof path !== 'string' ||
+      (mayBeUnshared && !(await this.isSeenByOthers(path)));
     const copying = isStored ? this.copying(path, isWatched ? null : name) : undefined;
     const found = await this.outages.outlast(
       () => this.identifier.identify({ name, origin, path }, copying),
@@ -112,7 +112,7 @@ export class InputReader {
     if (found.kind === 'absent') return null;
     const about = { stored: isStored, origin, ...(place === undefined ? {} : { place }) };
     if (found.kind === 'content') return { kind: 'input', input: foundInput(name, found, about) };
-    if (!isListed || found.kind !== 'not-a-file' || !isDirectoryAt(path))
+    if (!isListed || found.kind !== 'not-a-file' || !(await isDirectoryAt(path)))
       return refusedInput(name, found);
     if (path === '/') return refusedInput(name, unreadable('is the root of the file system'));
     if (typeof path !== 'string')
@@ -129,11 +129,11 @@ export class InputReader {
   }
 
   /** Whether a file takes long to read, and any master could read it in place and accept it. */
-  isLongRead(path: string | Buffer, isListed = false): boolean {
+  async isLongRead(path: string | Buffer, isListed = false): Promise<boolean> {
     try {
-      const { size } = statSync(path);
+      const size = (await statInput(path))?.size ?? 0n;
       if (size < LONG_READ_BYTES || size > this.options.bytesMax) return false;
-      accessSync(path, constants.R_OK);
+      await access(path, constants.R_OK);
     } catch {
       return false;
     }
@@ -155,19 +155,19 @@ export class InputReader {
     }
   }
 
-  private isSeenByOthers(path: string): boolean {
-    if (this.options.isLocal || this.isOnSharedDevice(path)) return true;
+  private async isSeenByOthers(path: string): Promise<boolean> {
+    if (this.options.isLocal || (await this.isOnSharedDevice(path))) return true;
     if (!this.hasRemarked) this.options.remark(COPIED);
     this.hasRemarked = true;
     return false;
   }
 
-  private isOnSharedDevice(path: string): boolean {
+  private async isOnSharedDevice(path: string): Promise<boolean> {
     this.device ??= statSync(this.options.directory, { bigint: true }).dev;
     try {
-      const status = lstatSync(path, { bigint: true });
-      const isLink = status.isSymbolicLink();
-      const target = isLink ? statSync(path, { bigint: true }) : status;
+      const status = await lstatInput(path);
+      const target = status?.isSymbolicLink() === true ? await statInput(path) : status;
+      if (status === null || target === null) return true;
       return status.dev === this.device && target.dev === this.device;
     } catch {
       return true; // The read that follows reports the error.

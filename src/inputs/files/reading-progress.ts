@@ -7,7 +7,7 @@ const INTERVAL_MS_MAX = 60_000;
 export class ReadingProgress {
   private readonly print: (text: string) => void;
   private readonly now: () => number;
-  private totalBytes = 0;
+  totalBytes = 0;
   /** The time spent reading since the last line. */
   private silentMs = 0;
   private intervalMs = INTERVAL_MS_MIN;

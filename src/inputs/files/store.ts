@@ -4,7 +4,7 @@
  * write.
  */
 import { randomBytes } from 'node:crypto';
-import { existsSync, readdirSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { basename, dirname } from 'node:path';
 import { ContentStore } from '../../commit/content-store.ts';
 import { Directories } from '../../commit/directories.ts';
@@ -15,6 +15,7 @@ import type { OpenedContent } from '../../ports/inputs.ts';
 import type { Copying } from './identifier.ts';
 import { copyFileDurable, hashFile, hashKnownFile } from '../../fs/content.ts';
 import { unlinkQuietly } from '../../fs/durable.ts';
+import { callsFor } from '../../fs/file-calls.ts';
 import { RealOutputFiles } from '../../fs/output-files.ts';
 import type { ContentFacts, ContentRefusal } from '../../ports/output-files.ts';
 
@@ -76,8 +77,13 @@ export class InputStore {
   }
 
   /** Whether this content is stored. `open` checks that it is intact. */
-  exists(id: string, name: string | null): boolean {
-    return existsSync(`${this.root}/${this.pathOf(id, name)}`);
+  async exists(id: string, name: string | null): Promise<boolean> {
+    const path = `${this.root}/${this.pathOf(id, name)}`;
+    return (
+      (await callsFor(path)
+        .stat(path)
+        .catch(() => null)) !== null
+    );
   }
 
   /** Whether this content is stored and intact. */
@@ -95,7 +101,7 @@ export class InputStore {
       return { path: `${this.root}/${this.pathOf(id, null)}` };
     const path = `${this.root}/${this.pathOf(id, name)}`;
     const opened = await openStored(path, id);
-    if (name !== null && 'unseen' in opened) refreshNames(dirname(dirname(path)));
+    if (name !== null && 'unseen' in opened) await refreshNames(dirname(dirname(path)));
     return opened;
   }
 
@@ -107,13 +113,11 @@ export class InputStore {
 }
 
 /** A client may cache a directory as absent until it lists the parent. */
-const refreshNames = (path: string): void => {
-  try {
-    readdirSync(path);
-  } catch {
-    // The next attempt to open the file reports the error.
-  }
-};
+const refreshNames = (path: string): Promise<unknown> =>
+  // The next attempt to open the file reports any error.
+  callsFor(path)
+    .readdir(path)
+    .catch(() => undefined);
 
 /**
  * The last component of a name. Escaping can make it too long for a file name, and then its end is

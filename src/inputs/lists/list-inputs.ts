@@ -6,7 +6,6 @@
  * the scan. It is refused with its line number, the paths that were tried and the likely cause.
  */
 import { isUtf8 } from 'node:buffer';
-import { existsSync } from 'node:fs';
 import { posix } from 'node:path';
 import type { ScanEntry, ScanShare } from '../../ports/inputs.ts';
 import { causeOf } from './causes.ts';
@@ -26,14 +25,14 @@ import {
 } from './list.ts';
 import type { InputOrder, Place } from '../files/order.ts';
 import { isDirectoryItem, type InputReader } from '../files/reader.ts';
-import { inTurn, shuffled } from '../files/pacing.ts';
+import { overlapping } from '../files/overlapping-reads.ts';
 import { rankOfName } from '../../records/items/input-share.ts';
+import { cachedInputStatus } from '../../fs/file-stamp.ts';
 import { yieldToEventLoop } from '../../fs/listing.ts';
 
-/** This many files are read concurrently, so that their copies share directory syncs. */
-const READ_BATCH = 32;
-/** The scan yields to the event loop after this many lines. */
+/** The scan yields to the event loop after this many lines. A file read counts as LINES_PER_READ lines. */
 const LINES_PER_TURN = 512;
+const LINES_PER_READ = 16;
 const [LEAF_BYTES_MAX, PATH_BYTES_MAX] = [255, 4095];
 
 interface ListScan {
@@ -106,14 +105,24 @@ export class ListedInputs {
     return readList(source, { isNull: this.isNull, signal });
   }
 
-  private async *scanLines(text: Buffer, scan: SourceScan): AsyncIterable<ScanEntry> {
-    const { share, seen, order, bases, isDivided = false } = scan;
-    const read = (entry: Entry): Promise<ScanEntry | null> => this.readLine(entry, scan);
-    const long: Entry[] = [];
-    let entries: Entry[] = [];
-    let passed = 0;
+  private scanLines(text: Buffer, scan: SourceScan): AsyncIterable<ScanEntry> {
+    const { share, bases, isDivided = false } = scan;
+    return overlapping(this.entriesOf(text, scan), {
+      bytesRead: this.reader.identifier.bytesRead,
+      isLong: async ({ line }) => share.overlaps === true && this.isLongRead(line, bases),
+      read: async (entry) =>
+        isDivided && !(await this.takes(entry, scan)) ? null : this.readLine(entry, scan),
+    });
+  }
+
+  private async *entriesOf(text: Buffer, scan: SourceScan): AsyncIterable<Entry> {
+    const { share, seen, order, bases } = scan;
+    let effort = 0;
     for (const line of linesOf(text, this.isNull)) {
-      if (++passed % LINES_PER_TURN === 0) await yieldToEventLoop();
+      if (++effort >= LINES_PER_TURN) {
+        effort = 0;
+        await yieldToEventLoop();
+      }
       if (share.signal?.aborted === true) return;
       const [first] = isBlank(line) ? [] : candidatesOf(line, bases);
       if (first === undefined) continue;
@@ -121,32 +130,27 @@ export class ListedInputs {
       if (seen.has(origin)) continue;
       seen.add(origin);
       if (share.only?.(name, origin) === false) continue;
-      const entry = { line, name, place: order.next(name, origin) };
-      if (isDivided && !this.takes(entry, scan)) continue;
-      (share.overlaps === true && this.isLongRead(line, bases) ? long : entries).push(entry);
-      if (entries.length < READ_BATCH) continue;
-      yield* inTurn(entries.map(read));
-      entries = [];
-      await yieldToEventLoop();
+      effort += LINES_PER_READ;
+      yield { line, name, place: order.next(name, origin) };
     }
-    yield* inTurn(entries.map(read));
-    for (const entry of shuffled(long)) yield* inTurn([read(entry)]);
   }
 
   /** Whether this master reads the file of a line, when the large files are divided. */
-  private takes({ line, name }: Entry, { share, bases }: SourceScan): boolean {
+  private async takes({ line, name }: Entry, { share, bases }: SourceScan): Promise<boolean> {
     const isOwn = rankOfName(name, share.size) === share.rank;
     if (share.rank > 0) return isOwn && this.isLongRead(line, bases);
-    if (isOwn || !this.isLongRead(line, bases)) return true;
+    if (isOwn || !(await this.isLongRead(line, bases))) return true;
     // Root's listing now differs from the others', so its second scan checks every line [P-155].
     share.listed?.(name);
     return false;
   }
 
-  private isLongRead(line: Line, bases: Bases): boolean {
+  private async isLongRead(line: Line, bases: Bases): Promise<boolean> {
     const paths = [...candidatesOf(line, bases)].map((candidate) => fileOf(candidate).path);
-    const path = paths.length === 1 ? paths[0] : paths.find((each) => existsSync(each));
-    return path !== undefined && this.reader.isLongRead(path, true);
+    for (const path of paths)
+      if (paths.length === 1 || (await cachedInputStatus(path)) !== null)
+        return this.reader.isLongRead(path, true);
+    return false;
   }
 
   /** Whether this master can read the lists, and its share of them has a large file. */
@@ -162,7 +166,7 @@ export class ListedInputs {
         if (share.signal?.aborted === true) return false;
         const [first] = isBlank(line) ? [] : candidatesOf(line, bases);
         const isOwn = first && rankOfName(fileOf(first).name, share.size) === share.rank;
-        if (isOwn === true && this.isLongRead(line, bases)) return true;
+        if (isOwn === true && (await this.isLongRead(line, bases))) return true;
       }
     }
     return false;

@@ -1,0 +1,111 @@
+/**
+ * Reads several inputs at a time, and passes them on in their order. Tiered storage may take minutes to
+ * recall a file, so the later inputs pass a read that has stalled.
+ */
+import { randomInt } from 'node:crypto';
+
+/** Fewer than a master has threads for inputs, so that stalled reads leave some to the other items. */
+const READS_MAX = 24;
+const STALL_MS = 2_000;
+
+/** False when `task` has settled, and true if `bytesRead` stands still for a while before that. */
+export const stalls = (task: Promise<unknown>, bytesRead: () => number): Promise<boolean> =>
+  new Promise((resolve) => {
+    let last = bytesRead();
+    const end = (hasStalled: boolean): void => {
+      clearInterval(timer);
+      resolve(hasStalled);
+    };
+    const timer = setInterval(() => {
+      if (bytesRead() === last) end(true);
+      last = bytesRead();
+    }, STALL_MS);
+    task.then(
+      () => end(false),
+      () => end(false),
+    );
+  });
+
+interface Read<Entry> {
+  readonly entry: Promise<Entry | null>;
+  /** Never rejects. */
+  readonly ended: Promise<void>;
+  hasEnded: boolean;
+  isStalled: boolean;
+}
+
+class OpenReads<Entry> {
+  readonly all: Read<Entry>[] = [];
+  private readonly bytesRead: () => number;
+  private onEnd = (): void => undefined;
+
+  constructor(bytesRead: () => number) {
+    this.bytesRead = bytesRead;
+  }
+
+  add(entry: Promise<Entry | null>): void {
+    const end = (): void => {
+      read.hasEnded = true;
+      this.onEnd();
+    };
+    const read = { entry, ended: entry.then(end, end), hasEnded: false, isStalled: false };
+    this.all.push(read);
+  }
+
+  /** Removes the next read and settles as it has. If there is none yet, waits for a change and gives null. */
+  async take(): Promise<Entry | null> {
+    const at = this.all.findIndex(({ hasEnded, isStalled }) => hasEnded || !isStalled);
+    const read = this.all[at];
+    if (read?.hasEnded === true) {
+      this.all.splice(at, 1);
+      return read.entry;
+    }
+    const anyEnd = new Promise<void>((resolve) => (this.onEnd = resolve));
+    if (await stalls(anyEnd, this.bytesRead)) for (const each of this.all) each.isStalled = true;
+    return null;
+  }
+}
+
+export interface Reading<File, Entry> {
+  /** Null if the file gives no entry. */
+  readonly read: (file: File) => Promise<Entry | null>;
+  /** Grows while a read that takes long makes progress. */
+  readonly bytesRead?: () => number;
+  /** Such files come last and in random order, so that masters rarely read one at the same time. */
+  readonly isLong?: (file: File) => Promise<boolean>;
+}
+
+/** Yields the entries of the files. No read outlasts the iteration, because it may store a copy. */
+export async function* overlapping<File, Entry>(
+  files: AsyncIterable<File> | Iterable<File>,
+  { read, bytesRead = () => 0, isLong }: Reading<File, Entry>,
+): AsyncIterable<Entry> {
+  const reads = new OpenReads<Entry>(bytesRead);
+  const long: File[] = [];
+  const readUnlessLong = async (file: File): Promise<Entry | null> => {
+    if (isLong === undefined || !(await isLong(file))) return read(file);
+    long.splice(randomInt(long.length + 1), 0, file);
+    return null;
+  };
+  try {
+    for await (const file of files) {
+      reads.add(readUnlessLong(file));
+      while (reads.all.length >= READS_MAX) {
+        const entry = await reads.take();
+        if (entry !== null) yield entry;
+      }
+    }
+    while (reads.all.length + long.length > 0) {
+      // Each long file waits for the last, unless that has stalled.
+      const file =
+        reads.all.length < READS_MAX && reads.all.every(({ isStalled }) => isStalled)
+          ? long.pop()
+          : undefined;
+      if (file !== undefined) reads.add(read(file));
+      const entry = await reads.take();
+      if (entry !== null) yield entry;
+    }
+  } finally {
+    await Promise.all(reads.all.map(({ ended }) => ended));
+  }
+}
