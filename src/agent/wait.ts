@@ -1,6 +1,7 @@
 /** The deadline and the cancellation of one operation between members, and the errors of such operations. */
 import { setMaxListeners } from 'node:events';
 import type { Clock } from '../ports/clock.ts';
+import { deferred } from '../ports/queues.ts';
 import { FlockstepError, boundedText } from '../records/errors.ts';
 
 /** Limits how long an operation between members waits. */
@@ -24,6 +25,19 @@ export type FailureReason = 'deadline' | 'view' | 'cancelled' | 'mismatch' | 'br
 
 export const groupFailure = (reason: FailureReason, text: string): FlockstepError =>
   new FlockstepError('E_EXCHANGE', boundedText(text), { details: { reason } });
+
+/** Settles as `work` does, or rejects with the signal's reason before that. */
+export const unlessAborted = async <T>(work: Promise<T>, signal?: AbortSignal): Promise<T> => {
+  const aborted = deferred<never>();
+  const abort = (): void => aborted.reject(signal?.reason);
+  if (signal?.aborted === true) abort();
+  signal?.addEventListener('abort', abort);
+  try {
+    return await Promise.race([aborted.promise, work]);
+  } finally {
+    signal?.removeEventListener('abort', abort);
+  }
+};
 
 export class Wait {
   /** Aborted at the deadline or on cancellation. Its reason is the E_EXCHANGE error. */
@@ -50,18 +64,6 @@ export class Wait {
   /** Stops the timer, once the operation has its answer. */
   end(): void {
     this.timer.abort('ended');
-  }
-
-  /** Awaits `waited`, but rejects as soon as `signal` aborts. That does not cancel `waited`. */
-  within<T>(waited: Promise<T>): Promise<T> {
-    return new Promise((resolve, reject) => {
-      const giveUp = (): void => reject(this.signal.reason as Error);
-      if (this.signal.aborted) giveUp();
-      this.signal.addEventListener('abort', giveUp, { once: true });
-      void waited.then(resolve, reject).finally(() => {
-        this.signal.removeEventListener('abort', giveUp);
-      });
-    });
   }
 }
 

@@ -187,8 +187,7 @@ export class Replier {
 
   /**
    * The current generation, or null if there is none. It is for diagnostics, tests and reading the
-   * state of procedures, and must not
-   * be modified.
+   * state of procedures, and must not be modified.
    */
   get current(): Generation | null {
     return this.generation;

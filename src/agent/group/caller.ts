@@ -38,12 +38,9 @@ export const callProcedure = async (
   const answer = { type: 'answer', id, outcome, ok: status === 'OK', status, text } as const;
   if (value === null) return { ...answer, result: null };
   try {
-    const { json, packed } = await store.deliver(value);
-    const { fields, isRead } = store.receiptFor([{ json, packed }]);
-    void isRead.then(() => store.release(value));
-    return { ...answer, result: json as Answer['result'], ...(packed && { packed }), ...fields };
+    const { json, ...fields } = await store.deliverOnce(value);
+    return { ...answer, result: json as Answer['result'], ...fields };
   } catch (error) {
-    void store.release(value);
     const text = `the procedure has run, but its result is lost: ${messageOf(error)}`;
     return answerOf(id, { kind: 'unknown', text, known: null });
   }

@@ -18,7 +18,7 @@ import {
   type GroupMessage,
 } from '../../records/generated/group-message.ts';
 import type { AgentMessageOf, AgentRequestOf } from '../messages.ts';
-import { Condition, groupFailure, type Wait } from '../wait.ts';
+import { Condition, groupFailure, unlessAborted, type Wait } from '../wait.ts';
 import { callMember, procedureOf, type GroupContext } from './context.ts';
 import type { FinishedMembers } from './finished-members.ts';
 import { nameIn, type Roster } from './rosters.ts';
@@ -141,7 +141,7 @@ export class Inbox {
       wait.signal.throwIfAborted();
       throw rosters.viewFailure(what, known);
     };
-    await wait.within(this.sends.run(deliver, id));
+    await unlessAborted(this.sends.run(deliver, id), wait.signal);
   }
 
   async receive(
@@ -152,17 +152,10 @@ export class Inbox {
     const filter = this.filterOf(request);
     const message = this.take(filter) ?? (await this.awaitMessage(filter, wait));
     const { sender, tag, value } = message;
-    try {
-      const { json, packed } = await store.deliver(value);
-      const { fields, isRead } = store.receiptFor([{ json, packed }]);
-      void isRead.then(() => store.release(value));
-      const head = { id: request.id, from: this.rankOf(message, filter) ?? -1, sender, tag };
-      const data = json as AgentMessageOf<'received'>['data'];
-      return { type: 'received', ...head, data, ...(packed && { packed }), ...fields };
-    } catch (error) {
-      void store.release(value);
-      throw error;
-    }
+    const { json, ...fields } = await store.deliverOnce(value);
+    const head = { id: request.id, from: this.rankOf(message, filter) ?? -1, sender, tag };
+    const data = json as AgentMessageOf<'received'>['data'];
+    return { type: 'received', ...head, data, ...fields };
   }
 
   probe(request: AgentRequestOf<'probe'>): AgentMessageOf<'probed'>['message'] {

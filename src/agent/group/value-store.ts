@@ -93,6 +93,19 @@ export class ValueStore {
     return { json: null, packed: { path: this.directory.hostPath(pathOf(file)), bytes, sha256 } };
   }
 
+  /** Like `deliver`, for a value's only reader. Releases the value once it is read, or if it cannot be. */
+  async deliverOnce(value: Carried): Promise<{ json: unknown; packed?: Packed; receipt?: number }> {
+    try {
+      const { json, packed } = await this.deliver(value);
+      const { fields, isRead } = this.receiptFor([{ json, packed }]);
+      void isRead.then(() => this.release(value));
+      return { json, ...(packed && { packed }), ...fields };
+    } catch (error) {
+      void this.release(value);
+      throw error;
+    }
+  }
+
   /** Throws E_RECORD for a damaged value, and E_USAGE for one that has arrays. */
   async readJson(value: Carried): Promise<unknown> {
     if ('text' in value) return JSON.parse(value.text);

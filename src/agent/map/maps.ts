@@ -4,13 +4,13 @@
  */
 import { AsyncLocalStorage } from 'node:async_hooks';
 import type { MapOutcome } from '../../ports/map-calls.ts';
-import { deferred } from '../../ports/queues.ts';
 import { FlockstepError, isFlockstepError, knownCode } from '../../records/errors.ts';
 import { isMapCall } from '../../records/items/map-call.ts';
 import type { ItemFiles } from '../channel.ts';
 import type { Item } from '../item.ts';
 import type { Lines } from '../lines.ts';
 import type { AgentMessageOf } from '../messages.ts';
+import { unlessAborted } from '../wait.ts';
 import { callOf, digestOf, MapHistory } from './identity.ts';
 import { errorOf, failCall, resultOf, stageResult } from './outcomes.ts';
 
@@ -56,19 +56,6 @@ const checkArguments = (fn: unknown, { concurrency = 1, version = '' }: MapOptio
     throw usage(`concurrency is a whole number from 1 to ${CONCURRENCY_MAX}`);
   if (typeof version !== 'string' && typeof version !== 'number')
     throw usage('version is a text or a number');
-};
-
-/** Settles as `work` does, or rejects with the signal's reason before that. */
-const unlessAborted = async <T>(work: Promise<T>, signal?: AbortSignal): Promise<T> => {
-  const aborted = deferred<never>();
-  const abort = (): void => aborted.reject(signal?.reason);
-  if (signal?.aborted === true) abort();
-  signal?.addEventListener('abort', abort);
-  try {
-    return await Promise.race([aborted.promise, work]);
-  } finally {
-    signal?.removeEventListener('abort', abort);
-  }
 };
 
 export class Maps {
