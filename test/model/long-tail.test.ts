@@ -25,13 +25,10 @@ interface Run {
   readonly moved: number;
 }
 
-/** Quick items first, then a tail of which one is long and the others are worth moving. */
+/** Quick items first, then a tail whose items are worth moving. */
 const bag = (seed: number): string[] => [
   ...Array.from({ length: QUICK }, (_, index) => `${index} 1 of ${seed}`),
-  ...Array.from({ length: TAIL }, (_, index) => {
-    const isLong = index === seed;
-    return `${QUICK + index} ${isLong ? LONG_MS : MIDDLE_MS} of ${seed}`;
-  }),
+  ...Array.from({ length: TAIL }, (_, index) => `${QUICK + index} ${MIDDLE_MS} of ${seed}`),
 ];
 
 const run = (seed: number): Promise<Run> =>
@@ -43,12 +40,15 @@ const run = (seed: number): Promise<Run> =>
     const running = new Map<string, number>();
     const tokens = new Map<string, number>();
     let executions = 0;
+    let tailStarts = 0;
     let firstMs = Infinity;
     let lastEndMs = 0;
     const masters = startMasters(world, MASTERS, {
       workers: 1,
       command: (input, { item, token }) => {
-        const durationMs = Number(Buffer.from(input).toString().split(' ')[1]);
+        const statedMs = Number(Buffer.from(input).toString().split(' ')[1]);
+        // The order of the items depends on the masters' shares, so the long one is chosen as they start.
+        const durationMs = statedMs === MIDDLE_MS && tailStarts++ === seed ? LONG_MS : statedMs;
         executions += 1;
         assert.ok(world.now >= (running.get(item) ?? 0), 'nothing runs twice at a time');
         assert.ok(token > (tokens.get(item) ?? 0), 'tokens grow');

@@ -115,12 +115,14 @@ test('the named items stay known when the shard continues from a snapshot', asyn
   assert.deepEqual(outside(other), [itemOf(COMMITTING), itemOf(2)].toSorted());
 });
 
-test('a file with a new time, a failed item in a new position and an outdated item are not kept', async () => {
+test('a file with a new time, a failed item with another input and an outdated item are not kept', async () => {
   const changed = [
     { ...newItem(3), modifiedNs: '2' },
-    ...ALL.slice(FAILED, FAILED + 1).map((item) => ({ ...item, position: 7 })),
+    ...ALL.slice(FAILED, FAILED + 1).map((item) => ({ ...item, stored: true })),
   ];
   assert.deepEqual(runOn(await finished(), 2).selector.noteKept(changed), changed);
+  const moved = ALL.slice(FAILED).map((item) => ({ ...item, position: 7 }));
+  assert.deepEqual(runOn(await finished(), 2).selector.noteKept(moved), []);
   const outdated = new Set([1]);
   assert.deepEqual(runOn(await finished(), 2, { outdated }).selector.noteKept(ALL), ALL);
   const retrying = runOn(await finished(), 2, { retriesFailed: true });

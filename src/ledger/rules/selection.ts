@@ -91,3 +91,11 @@ export const changedInput = (known: ItemState, found: ItemInput): ItemInput | nu
   const input = inputOf(known.rank === undefined ? placed : { rank: known.rank, ...placed });
   return JSON.stringify(input) === JSON.stringify(inputOf(known)) ? null : input;
 };
+
+/**
+ * One new line moves all later ones. A failed item need not follow, because the position only orders
+ * starts, and a run that retries the item gives it the present one.
+ */
+export const hasOnlyMoved = (known: ItemState, input: ItemInput): boolean =>
+  JSON.stringify(inputOf({ ...known, position: 0 })) ===
+  JSON.stringify(inputOf({ ...input, position: 0 }));

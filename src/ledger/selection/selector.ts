@@ -28,6 +28,7 @@ import { positionOf } from '../rules/order.ts';
 import { isMarkedWith } from '../rules/row-mark.ts';
 import { parseInlineResult } from '../../records/result.ts';
 import {
+  hasOnlyMoved,
   hasResult,
   isOutdated,
   isSelected,
@@ -145,11 +146,10 @@ export class Selector {
   private isKept(item: NewItem): boolean {
     const { items } = this.shardOf(item.item);
     const known = items.get(item.item);
-    return (
-      (known?.phase === 'done' || known?.phase === 'failed') &&
-      operationFor(item.item, known, this.selection, this.options) === 'select' &&
-      (item.isFinished === true || selectedInput(known, item, items) === null)
-    );
+    if (known?.phase !== 'done' && known?.phase !== 'failed') return false;
+    if (operationFor(item.item, known, this.selection, this.options) !== 'select') return false;
+    const input = item.isFinished === true ? null : selectedInput(known, item, items);
+    return input === null || (known.phase === 'failed' && hasOnlyMoved(known, input));
   }
 
   /** Adds or selects files that an exploration has kept, whether or not their parent is selected. */
