@@ -35,6 +35,7 @@ import { ledgerCopy } from '../ledger/copy.ts';
 import { readLedger } from '../ledger/reader.ts';
 import { Selector } from '../ledger/selection/selector.ts';
 import type { LedgerPorts } from '../ledger/types.ts';
+import { selectKept } from '../steering/add.ts';
 import { additionsOf } from '../steering/additions.ts';
 import { applyRequests } from '../steering/apply.ts';
 import { readHeldCancels } from '../steering/held-cancels.ts';
@@ -194,8 +195,10 @@ const selectRequested = async (
 ): Promise<void> => {
   const unpublished = { results: {}, onCancelled: () => Promise.resolve() };
   await applyRequests({ ports, run, selector, selectsDone: true, ...unpublished }, end);
-  for await (const items of additionsOf(ports, run, { end, until: end.position }))
+  for await (const { items, kept } of additionsOf(ports, run, { end, until: end.position })) {
     await selector.add(items);
+    if (kept !== undefined) await selectKept(selector, kept);
+  }
   if (options.explore !== undefined)
     for await (const entry of entriesOf(ports, run.epoch))
       await selector.adopt(itemsOf(entry.inputs));

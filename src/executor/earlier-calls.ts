@@ -24,6 +24,7 @@ export const takeOverCalls = async (directory: RealDirectory): Promise<string[]>
     if (request.kind !== 'add') continue;
     if (open === null && Math.max(...request.selections) <= selection) continue;
     const items = (await readAddition(ports, epoch, request.addition)).map(({ item }) => item);
+    if (items.length === 0) continue;
     if (open === null) await storeCancel(ports, epoch, items);
     else inherited.push(items);
   }

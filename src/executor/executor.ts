@@ -11,10 +11,13 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { RESIDENT_MARK } from '../command/resident.ts';
 import type { RealDirectory } from '../fs/directory.ts';
 import { makeDirectoriesDurable } from '../fs/durable.ts';
+import { yieldIfDue } from '../fs/listing.ts';
 import { openCoordinationDirectory, openOutputDirectory } from '../fs/open.ts';
 import { findJob, portsOf } from '../job/open.ts';
 import { LedgerFollower } from '../ledger/follower.ts';
+import type { ShardState } from '../ledger/rules/ledger.ts';
 import { lastCommand } from '../ledger/selection/rounds.ts';
+import { lastSelection } from '../ledger/selection/selections.ts';
 import { nextPollMs } from '../members/rules/pace.ts';
 import { deferred } from '../ports/queues.ts';
 import { refuseUsage } from '../records/errors.ts';
@@ -33,6 +36,16 @@ import { endRemovals } from '../job/store/removal-fence.ts';
 /** A poll lists every shard, and a submitted job has many. */
 const POLL = { local: { leastMs: 25, mostMs: 1_000 }, nodes: { leastMs: 500, mostMs: 5_000 } };
 const ABANDON_DELAY_MS = 200;
+/** How long a program that leaves waits for its own master to select the calls that were done. */
+const KEEPING_MS_MAX = 5_000;
+/** The stored outcomes of this many calls are read together. */
+const REQUESTS_AT_ONCE = 256;
+
+interface Opened {
+  readonly directory: RealDirectory;
+  /** That of the last run, or 0. */
+  readonly selection: number;
+}
 
 class Session {
   private readonly channel: Channel;
@@ -40,7 +53,12 @@ class Session {
   private readonly follower: LedgerFollower;
   private readonly requests: CallRequests;
   private readonly calls: OpenCalls;
+  private readonly isResumed: boolean;
   private phase: 'open' | 'close' | 'leave' = 'open';
+  private mayKeep = true;
+  /** Requests that wait for the stored outcomes of earlier ones, in order. */
+  private readonly inbox: Request[] = [];
+  private ofMaster: readonly ShardState[] = [];
   private failure: { readonly error: unknown } | null = null;
   private news = deferred();
   private newsAtMs = 0;
@@ -55,16 +73,19 @@ class Session {
     },
   };
 
-  constructor(line: JobLine, directory: RealDirectory, channel: Channel) {
+  constructor(line: JobLine, { directory, selection }: Opened, channel: Channel) {
+    const states = (): readonly ShardState[] => this.follower.states();
+    this.isResumed = selection > 0;
     const ports = portsOf(directory);
     this.channel = channel;
     this.runner = line.hasNodes ? new SubmittedNodes(line, directory) : new LocalMaster(line);
-    this.follower = new LedgerFollower(ports, { mentioning: [] });
+    this.follower = new LedgerFollower(ports, { mentioning: [], known: () => this.ofMaster });
     this.requests = new CallRequests(ports, this.runner, {
       ...this.events,
+      states,
       onAdded: (items, position) => this.calls.noteAdded(items, position),
     });
-    this.calls = new OpenCalls(line, channel, this.requests, () => this.follower.states());
+    this.calls = new OpenCalls(line, channel, this.requests, { states, selection });
   }
 
   async run(inherited: readonly string[]): Promise<void> {
@@ -72,16 +93,16 @@ class Session {
     try {
       calls.inherit(inherited);
       await runner.begin(this.events);
+      if (this.isResumed) this.ofMaster = (await runner.readLedger?.()) ?? [];
       await this.poll();
-      channel.listen((requests) => {
-        calls.expireFiles();
-        for (const request of requests) this.receive(request);
-      });
+      this.ofMaster = [];
+      channel.listen((requests) => this.enqueue(requests));
       channel.send({ type: 'ready' });
       while (!this.isOver) {
         runner.expect?.(calls.awaitsJob && !this.requests.isBusy);
         await this.pause();
-        await this.poll();
+        // The last poll would only read that the done calls are selected.
+        if (!this.isOver || !calls.isEmpty || this.failure !== null) await this.poll();
       }
     } catch (error) {
       await runner.end(true);
@@ -92,7 +113,8 @@ class Session {
 
   private get isOver(): boolean {
     const { phase, requests } = this;
-    if (phase === 'leave') return !this.runner.isDetached || !requests.isBusy;
+    if (phase === 'leave')
+      return this.runner.isDetached ? !requests.isBusy : !(requests.isKeeping && this.mayKeep);
     return phase === 'close' && this.calls.isEmpty && !requests.isBusy;
   }
 
@@ -122,11 +144,39 @@ class Session {
     calls.noteLeases(this.runner.workers);
   }
 
+  private enqueue(requests: readonly Request[]): void {
+    const isIdle = this.inbox.length === 0;
+    this.inbox.push(...requests);
+    if (isIdle) this.receiveAll().catch(this.events.onFailure);
+  }
+
+  private async receiveAll(): Promise<void> {
+    const { inbox, calls } = this;
+    while (inbox.length > 0) {
+      const requests = inbox.slice(0, REQUESTS_AT_ONCE);
+      calls.expireFiles();
+      await calls.readAhead(requests.filter((request) => request.type === 'call'));
+      for (const request of requests) this.receive(request);
+      await yieldIfDue();
+      inbox.splice(0, requests.length);
+    }
+  }
+
+  private end(phase: 'close' | 'leave'): void {
+    this.phase = phase;
+    this.requests.flushKept();
+    if (phase === 'close') return;
+    setTimeout(() => {
+      this.mayKeep = false;
+      this.events.onNews();
+    }, KEEPING_MS_MAX).unref();
+  }
+
   private receive(request: Request): void {
     if (this.phase === 'leave') return;
     try {
       if (request.type === 'call') this.calls.add(request);
-      else if (request.type === 'close' || request.type === 'leave') this.phase = request.type;
+      else if (request.type === 'close' || request.type === 'leave') this.end(request.type);
       else if (request.type === 'cancel') this.calls.cancel(request.ids);
       else setTimeout(() => this.receive({ ...request, type: 'cancel' }), ABANDON_DELAY_MS);
       this.events.onNews();
@@ -136,7 +186,7 @@ class Session {
   }
 }
 
-const openDirectories = async (line: JobLine): Promise<RealDirectory> => {
+const openDirectories = async (line: JobLine): Promise<Opened> => {
   const output = await openOutputDirectory(line.output, { create: true });
   const dir = resolve(line.values.dir ?? join(output, '.flockstep'));
   const directory = await openCoordinationDirectory(dir, { create: true });
@@ -147,7 +197,8 @@ const openDirectories = async (line: JobLine): Promise<RealDirectory> => {
   await endRemovals(portsOf(directory), output);
   await makeDirectoriesDurable(join(output, PYTHON_FOLDER));
   await line.writeJoinScript();
-  return directory;
+  if (job === null) return { directory, selection: 0 };
+  return { directory, selection: (await lastSelection(directory, job.view.epoch)).selection };
 };
 
 /** `executor` is no command for people, so the command table lacks it. */
@@ -158,8 +209,8 @@ export const executor = async (words: readonly string[]): Promise<number> => {
   const channel = new Channel();
   try {
     const line = new JobLine(words.slice(1));
-    const directory = await openDirectories(line);
-    await new Session(line, directory, channel).run(await takeOverCalls(directory));
+    const opened = await openDirectories(line);
+    await new Session(line, opened, channel).run(await takeOverCalls(opened.directory));
     return 0;
   } catch (cause) {
     const { error, exitCode } = failedOutcome(cause);

@@ -58,16 +58,31 @@ export class CallHistory {
     this.ended.set(identity, kind === 'ended' ? others.concat(item) : others);
   }
 
-  choose(call: Call): Choice {
-    const { identity, version } = call;
+  /** The newest ended item of the call's version, and the newest of any version that has a result. */
+  private endedOf({ identity, version }: Call): Record<'own' | 'latest', string | undefined> {
     const newestFirst = (this.ended.get(identity) ?? []).toSorted(
       (a, b) => generationIn(b) - generationIn(a),
     );
+    return {
+      own: newestFirst.find((item) => versionIn(item) === version),
+      latest: newestFirst.find((item) => !this.failures.has(item)),
+    };
+  }
+
+  /** The only result that `choose` may read, as things are now. */
+  likelyResult(call: Call): EndedItem | undefined {
+    const { own, latest } = this.endedOf(call);
+    const item = own ?? (this.rerun === 'changed' ? undefined : latest);
+    if (item === undefined || this.rerun === 'all' || this.failures.has(item)) return undefined;
+    return this.stored.done(item);
+  }
+
+  choose(call: Call): Choice {
+    const { identity, version } = call;
+    const { own, latest } = this.endedOf(call);
     this.ended.delete(identity);
-    const own = newestFirst.find((item) => versionIn(item) === version);
     const failure = own === undefined ? undefined : this.failures.get(own);
     if (failure !== undefined) return this.afterFailure(failure, call);
-    const latest = newestFirst.find((item) => !this.failures.has(item));
     if (latest === undefined) return { item: callKeyOf(identity, version, 0) };
     const again = { item: callKeyOf(identity, version, generationIn(latest) + 1) };
     const updates = this.rerun === 'changed';

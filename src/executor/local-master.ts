@@ -1,5 +1,6 @@
 /** Runs an executor's calls with a master in this process, which other hosts may join. */
 import { unlinkQuietlySync } from '../fs/durable.ts';
+import type { ShardState } from '../ledger/rules/ledger.ts';
 import type { MasterControl } from '../master/membership.ts';
 import type { MasterOutcome } from '../members/events.ts';
 import { deferred } from '../ports/queues.ts';
@@ -13,6 +14,8 @@ import type { Runner, RunnerEvents } from './runner.ts';
 
 /** A job that has not ended this long after the program's last call has the work of others. */
 const END_WAIT_MS = 5_000;
+/** A master that takes longer to begin to read the ledger must not keep the program from its results. */
+const OPENING_MS_MAX = 10_000;
 
 export class LocalMaster implements Runner {
   readonly isDetached = false;
@@ -21,6 +24,8 @@ export class LocalMaster implements Runner {
   private readonly isSilent: boolean;
   private readonly started = deferred();
   private readonly opened = deferred();
+  private readonly reading = deferred();
+  private ledger: Promise<readonly ShardState[]> = Promise.resolve([]);
   private readonly leaving = new AbortController();
   private readonly killing = new AbortController();
   private epoch = '';
@@ -59,8 +64,13 @@ export class LocalMaster implements Runner {
         leave: eitherSignal(given.leave, this.leaving),
         now: eitherSignal(given.now, this.killing),
         feeder: (applyUntil) => (this.applyUntil = applyUntil),
+        onLedger: (states) => {
+          this.ledger = states;
+          this.reading.resolve();
+        },
         onEvent: (event) => {
           given.onEvent(event);
+          if (event.kind === 'waiting') this.reading.resolve();
           if (event.kind === 'waiting' && this.isSilent) ports.log.warn({}, event.why);
           if (event.kind === 'progress') this.opened.resolve();
         },
@@ -79,6 +89,13 @@ export class LocalMaster implements Runner {
       const isHeld = (): boolean => this.isHeld;
       return run(options, withHold(ports, isHeld), control);
     };
+  }
+
+  async readLedger(): Promise<readonly ShardState[]> {
+    const timer = setTimeout(this.reading.resolve, OPENING_MS_MAX);
+    await Promise.race([this.reading.promise, this.ended]);
+    clearTimeout(timer);
+    return Promise.race([this.ledger, this.ended.then(() => [])]);
   }
 
   async open(): Promise<{ epoch: string }> {

@@ -52,16 +52,6 @@ const itemOf = ({ call, item, name }: OpenCall): NewItem => ({
   ],
 });
 
-/** The ledger needs no values to select a done item, and a list of calls is half as long without them. */
-const finishedItemOf = ({ item, name }: OpenCall): NewItem => ({
-  item,
-  name,
-  bytes: 0,
-  parent: null,
-  adopted: false,
-  isFinished: true,
-});
-
 const doneItem = (epoch: string, item: string, state: ItemState): EndedItem => ({
   kind: 'ended',
   epoch,
@@ -92,12 +82,15 @@ export class OpenCalls {
     { output, values }: JobLine,
     channel: Channel,
     requests: CallRequests,
-    states: () => readonly ShardState[],
+    {
+      states,
+      selection,
+    }: { readonly states: () => readonly ShardState[]; readonly selection: number },
   ) {
     this.states = states;
     this.channel = channel;
     this.requests = requests;
-    this.files = new CallFiles(output, states);
+    this.files = new CallFiles(output, states, selection);
     this.outcomes = new Outcomes(output, this.files);
     this.history = new CallHistory(values, {
       has: (item) =>
@@ -132,6 +125,11 @@ export class OpenCalls {
     this.files.expire();
   }
 
+  /** Reads, several at a time, what `add` needs for those of these calls that are done. */
+  readAhead(calls: readonly Call[]): Promise<void> {
+    return this.outcomes.readAhead(calls.flatMap((call) => this.history.likelyResult(call) ?? []));
+  }
+
   add(call: Call): void {
     const times = count(this.names, call.name);
     const name = times === 1 ? call.name : `${call.name} (${times})`;
@@ -139,7 +137,8 @@ export class OpenCalls {
     const open: OpenCall = { call, name, ...choice };
     if (kept === undefined) return this.run(open);
     if (isOlder === true) this.requests.keepVersion(kept.epoch, call.version);
-    this.requests.select(kept.state.phase === 'done' ? finishedItemOf(open) : itemOf(open));
+    if (kept.state.phase === 'done') this.requests.keep(open.item, name);
+    else this.requests.select(itemOf(open));
     if (outcome) this.send(open, outcome);
     else this.deliver(open, kept);
   }

@@ -83,6 +83,7 @@ export class Outcomes {
   private readonly records: ResultRecords;
   private readonly losses: Losses;
   private readonly files: CallFiles;
+  private ahead = new Map<string, Result>();
 
   constructor(output: string, files: CallFiles, records = new ResultRecords(output)) {
     this.records = records;
@@ -96,10 +97,23 @@ export class Outcomes {
     return record === 'unseen' ? null : this.judge(ended, call, record, false);
   }
 
+  /** Spares `ofStored` its blocking reads for these items, until the next call. */
+  async readAhead(items: readonly EndedItem[]): Promise<void> {
+    const done = items.filter(({ state }) => state.phase === 'done');
+    const records = (await this.records.readFinished(done)).filter((record) => record !== null);
+    await this.files.compareAhead(records);
+    this.ahead = new Map(records.map((record) => [record.item, record]));
+  }
+
+  private ofFinished(ended: EndedItem): Result | null {
+    const record = this.ahead.get(ended.item);
+    return record?.token === ended.token ? record : this.records.ofFinished(ended);
+  }
+
   /** For a call that had ended before the script made it. */
   ofStored(ended: EndedItem, call: Call): Outcome | null {
     const { phase } = ended.state;
-    const record = phase === 'done' ? this.records.ofFinished(ended) : this.records.ofEnded(ended);
+    const record = phase === 'done' ? this.ofFinished(ended) : this.records.ofEnded(ended);
     if (record === 'unseen') return null;
     const isPublished = phase === 'done' || (phase === 'failed' && record !== null);
     const loss = isPublished ? this.losses.ofRecord(record) : null;

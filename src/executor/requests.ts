@@ -1,13 +1,25 @@
 /** Stores an executor's calls and cancellations as requests. Those that pile up share one. */
 import { setImmediate as nextTurn } from 'node:timers/promises';
+import type { ShardState } from '../ledger/rules/ledger.ts';
 import type { NewItem } from '../ledger/rules/requests.ts';
 import type { Appended, WritingPorts } from '../steering/log.ts';
 import { storeAdd, storeCancel } from '../steering/store.ts';
+import { KeptCalls } from './kept-calls.ts';
 import type { Runner, RunnerEvents } from './runner.ts';
 import { layout } from '../records/layout.ts';
 
 /** Keeps a list below its limit of bytes, even if every call has the longest arguments. */
 const ITEMS_PER_REQUEST = 10_000;
+
+/** The ledger needs no values to select a done item, and a list of calls is half as long without them. */
+const finishedItemOf = (item: string, name: string): NewItem => ({
+  item,
+  name,
+  bytes: 0,
+  parent: null,
+  adopted: false,
+  isFinished: true,
+});
 
 const takeFrom = <T>(queue: Map<string, T>): T[] => {
   const taken: T[] = [];
@@ -20,11 +32,16 @@ const takeFrom = <T>(queue: Map<string, T>): T[] => {
 
 export interface RequestEvents extends RunnerEvents {
   readonly onAdded: (items: readonly NewItem[], position: number) => void;
+  readonly states: () => readonly ShardState[];
 }
+
+type Target = NonNullable<Awaited<ReturnType<Runner['open']>>>;
 
 export class CallRequests {
   /** True while requests are being stored or announced. */
   isBusy = false;
+  /** True from the moment that done calls are due until they are announced. */
+  isKeeping = false;
   private readonly ports: WritingPorts;
   private readonly runner: Runner;
   private readonly events: RequestEvents;
@@ -32,27 +49,49 @@ export class CallRequests {
   private readonly toSelect: NewItem[] = [];
   private readonly toCancel: string[] = [];
   private readonly toMark = new Set<string>();
+  private readonly marked = new Set<string>();
+  private readonly kept: KeptCalls;
+  private isKeptDue = false;
 
   constructor(ports: WritingPorts, runner: Runner, events: RequestEvents) {
     this.ports = ports;
     this.runner = runner;
     this.events = events;
+    this.kept = new KeptCalls(events.states, () => this.flushKept());
   }
 
   run(item: NewItem): void {
     this.toRun.set(item.item, item);
+    this.kept.noteNamed(item.item);
     this.wake();
   }
 
   /** Makes an ended item count as part of this run. */
   select(item: NewItem): void {
     this.toSelect.push(item);
+    this.kept.noteNamed(item.item);
+    this.wake();
+  }
+
+  /** Like `select`, for a done item. Its request may wait until `flushKept`. */
+  keep(item: string, name: string): void {
+    if (!this.kept.keep(item)) this.select(finishedItemOf(item, name));
+  }
+
+  flushKept(): void {
+    if (this.kept.isEmpty) return;
+    this.isKeptDue = true;
+    this.isKeeping = true;
     this.wake();
   }
 
   /** Tells `gc --replaced` that the results of an older version are in use again. */
   keepVersion(epoch: string, version: string): void {
-    this.toMark.add(layout.reusedVersion(epoch, version));
+    const path = layout.reusedVersion(epoch, version);
+    if (this.marked.has(path)) return;
+    this.marked.add(path);
+    this.toMark.add(path);
+    this.wake();
   }
 
   /** `isInJob` says that an earlier program has added the item too. */
@@ -67,10 +106,24 @@ export class CallRequests {
     this.storeAll().then(this.events.onNews, this.events.onFailure);
   }
 
+  private async storeKeptCalls(target: Target): Promise<void> {
+    this.isKeptDue = false;
+    for (const kept of this.kept.take()) {
+      const options = { ...target, retryFailed: false, kept };
+      const { record } = await storeAdd(this.ports, target.epoch, [], options);
+      await this.runner.announce(record, false);
+    }
+    this.isKeeping = this.isKeptDue;
+    this.events.onNews();
+  }
+
   private async storeAll(): Promise<void> {
     const { ports, runner, toRun, toSelect, toCancel } = this;
     await nextTurn();
-    while (toRun.size + toSelect.length + toCancel.length > 0) {
+    while (
+      toRun.size + toSelect.length + toCancel.length + this.toMark.size > 0 ||
+      this.isKeptDue
+    ) {
       const target = await runner.open(toRun.size + toCancel.length > 0);
       for (const path of this.toMark) {
         await ports.directory.makeDirectory(path);
@@ -90,6 +143,7 @@ export class CallRequests {
       if (ended.length > 0)
         last = await storeAdd(ports, epoch, ended, { ...target, retryFailed: false });
       if (last !== null) await runner.announce(last.record, items.length > 0);
+      if (this.isKeptDue) await this.storeKeptCalls(target);
     }
     this.isBusy = false;
   }

@@ -1,4 +1,5 @@
 /** What runs the calls of an executor: a master in this process, or the nodes of a submission. */
+import type { ShardState } from '../ledger/rules/ledger.ts';
 import type { StoredRequest } from '../records/record-kinds.ts';
 import type { AddOptions } from '../steering/store.ts';
 
@@ -15,6 +16,8 @@ export interface Runner {
   /** How many calls a master runs at once; Infinity if that is not known. */
   readonly workers: number;
   begin(events: RunnerEvents): Promise<void>;
+  /** The ledger as a master in this process has read it. Empty if that master is held up or has ended. */
+  readLedger?(): Promise<readonly ShardState[]>;
   /** Resolves once requests can be stored. Null if nothing runs, and `hasWork` is false. */
   open(hasWork: boolean): Promise<({ epoch: string } & Pick<AddOptions, 'nextSelection'>) | null>;
   /** Makes the masters take up the requests up to this one. */

@@ -26,6 +26,7 @@ import type { Membership } from './membership.ts';
 import { newBugEvents } from './new-bugs.ts';
 import { NO_SCANS, stepScans, type Scans } from './rules/scans.ts';
 import type { SelectorOptions } from '../ledger/selection/selector.ts';
+import { selectKept } from '../steering/add.ts';
 import { additionsOf } from '../steering/additions.ts';
 import { readHeldCancels } from '../steering/held-cancels.ts';
 import { endRound } from '../ledger/selection/rounds.ts';
@@ -306,7 +307,7 @@ export class JobWork {
   /** Reads the ledger, once per process, and waits for `poolReady`. */
   ready(): Promise<void> {
     this.load ??= (async () => {
-      await this.ledger?.recover();
+      if (this.ledger !== null) await this.recover(this.ledger);
       if (this.ledger !== null && this.context.start.ports.versions !== undefined)
         await this.changes.load(this.ledger);
       if (this.ledger !== null) this.notices.load(this.ledger, this.run);
@@ -319,6 +320,12 @@ export class JobWork {
     // Callers that await the promise handle the rejection.
     this.load.catch(() => undefined);
     return this.load;
+  }
+
+  private recover(ledger: Ledger): Promise<void> {
+    const recovered = ledger.recover();
+    this.context.start.control.onLedger?.(recovered.then(() => ledger.states()).catch(() => []));
+    return recovered;
   }
 
   /** Called when `view` is proved: moves the ledger into it and resumes work. */
@@ -355,9 +362,10 @@ export class JobWork {
     this.hasSelectedAdditions = true;
     const run = { epoch: view.epoch, selection: this.run.selection };
     const applied = { end: requests.end, until: this.ledger?.inputs.applied ?? 0 };
-    for await (const items of additionsOf(ports, run, applied)) {
+    for await (const { items, kept } of additionsOf(ports, run, applied)) {
       await this.ledger?.readShards(() => true);
       await this.ledger?.add(items);
+      if (kept !== undefined && this.ledger !== null) await selectKept(this.ledger.inputs, kept);
     }
   }
 

@@ -1,5 +1,6 @@
 /** The membership of a master that runs a job, as opposed to one that only proves the lock. */
 import type { MasterOptions } from './options.ts';
+import type { ShardState } from '../ledger/rules/ledger.ts';
 import type { MasterPorts } from '../ports/master.ts';
 import type { MemberControl, ViewMembership } from '../members/membership.ts';
 import type { MasterCounters } from './counters.ts';
@@ -39,4 +40,9 @@ export interface MasterControl extends MemberControl {
    * applies them without a call to root. Its new job has the shards of a single master.
    */
   readonly feeder?: (applyUntil: (position: number) => Promise<void>) => void;
+  /**
+   * @internal For the same program. Called when the master begins to read the ledger, with a promise of
+   * its live states, which is empty after a failure.
+   */
+  readonly onLedger?: (states: Promise<readonly ShardState[]>) => void;
 }

@@ -5,7 +5,8 @@ import { FLAG } from '../ledger/rules/pack.ts';
 import { hasResult, isSelected } from '../ledger/rules/selection.ts';
 import { CorrectedInputs } from '../ledger/selection/corrected-inputs.ts';
 import type { Selector } from '../ledger/selection/selector.ts';
-import { belongsTo, readAddition } from './additions.ts';
+import { belongsTo, readList } from './additions.ts';
+import { unselectedIn, type KeptSet } from './rules/kept.ts';
 import type { RequestOf } from './rules/state.ts';
 import { fenceShardsOf, type SteeredLedger } from './target.ts';
 
@@ -57,6 +58,11 @@ const retry = async (selector: Selector, items: readonly string[]): Promise<numb
   return outcomes.filter(({ kind }) => kind === 'moved').length;
 };
 
+export const selectKept = (selector: Selector, kept: KeptSet): Promise<void> => {
+  for (const item of unselectedIn(selector.states, kept)) selector.kept.note(item);
+  return selector.kept.write();
+};
+
 /** Null if a run with other input options has set the items aside, or another writer was first. */
 export const applyAdd = async (
   { ports, run, selector, results, selectsDone }: SteeredLedger,
@@ -64,7 +70,12 @@ export const applyAdd = async (
   position: number,
 ): Promise<ControlAdded | null> => {
   if (!(await belongsTo(ports.directory, run))(selections)) return null;
-  const items = await readAddition(ports, run.epoch, addition);
+  const { items, kept } = await readList(ports, run.epoch, addition);
+  // Calls have no descendants. But those for queued batch jobs belong only to the selection that these begin.
+  if (kept !== undefined && (selectsDone || selections.length === 1)) {
+    await selector.markApplied(position - 1, selector.states.keys());
+    await selectKept(selector, kept);
+  }
   await fenceShardsOf(
     selector,
     position,

@@ -3,6 +3,7 @@
  * request names it. Its items then belong to every selection with the same input options, so that
  * the command line which began a job resumes all of it.
  */
+import { capabilityMark } from '../records/capabilities.ts';
 import { FlockstepError } from '../records/errors.ts';
 import { sealedDigest, sealRecord } from '../records/envelope.ts';
 import { acceptedAdditions } from '../records/legacy/steering.ts';
@@ -14,6 +15,7 @@ import type { SharedDirectory } from '../ports/directory.ts';
 import type { Random } from '../ports/random.ts';
 import { damagedRecord, readRecord } from '../ports/record-reader.ts';
 import type { NewItem } from '../ledger/rules/requests.ts';
+import type { KeptSet } from './rules/kept.ts';
 import { itemRequests, type LogEnd } from './log.ts';
 import { inputOptionsOf, listInJob } from '../ledger/selection/selections.ts';
 
@@ -21,11 +23,18 @@ type Ports = { readonly directory: SharedDirectory; readonly clock: Clock };
 
 const BOUND = { maxBytes: ADDITION_BYTES_MAX };
 
+export interface AddedList {
+  readonly items: NewItem[];
+  /** Done items, which are only selected. */
+  readonly kept: KeptSet | undefined;
+}
+
 /** Resolves to the digest that names the list. */
 export const storeAddition = async (
   { directory, random }: { readonly directory: SharedDirectory; readonly random: Random },
   epoch: string,
   items: readonly NewItem[],
+  kept?: KeptSet,
 ): Promise<string> => {
   const tooMany = new FlockstepError(
     'E_USAGE',
@@ -33,9 +42,17 @@ export const storeAddition = async (
   );
   if (items.reduce((sum, item) => sum + JSON.stringify(item).length, 0) > BOUND.maxBytes)
     throw tooMany;
-  const bytes = sealRecord({ schema: ADDITION.schema, epoch, nonce: random.hex(16), items });
+  const more = kept && { requires: ['kept-items'], kept };
+  const bytes = sealRecord({
+    schema: ADDITION.schema,
+    epoch,
+    nonce: random.hex(16),
+    items,
+    ...more,
+  });
   if (bytes.length > BOUND.maxBytes) throw tooMany;
   const digest = sealedDigest(bytes);
+  if (kept !== undefined) await directory.makeDirectory(capabilityMark('kept-items'));
   await directory.makeDirectory(layout.additions(epoch));
   await directory.createOnce(layout.addition(epoch, digest), bytes, BOUND);
   return digest;
@@ -62,19 +79,22 @@ const fitsLedger = ({ epoch, nonce, items, digest }: Addition): boolean => {
 };
 
 /** Throws E_RECORD. */
-export const readAddition = async (
-  ports: Ports,
-  epoch: string,
-  digest: string,
-): Promise<NewItem[]> => {
+export const readList = async (ports: Ports, epoch: string, digest: string): Promise<AddedList> => {
   const path = layout.addition(epoch, digest);
   const record = await readRecord(ports, path, ADDITION, BOUND);
   if (record.digest !== digest || record.epoch !== epoch)
     throw damagedRecord(ports.directory, path, 'it is another list than its name says');
   if (!fitsLedger(record))
     throw damagedRecord(ports.directory, path, `malformed: ${TRANSACTION.why()}`);
-  return record.items as unknown as NewItem[];
+  return { items: record.items as unknown as NewItem[], kept: record.kept };
 };
+
+/** The items that a list has with their values. Throws E_RECORD. */
+export const readAddition = async (
+  ports: Ports,
+  epoch: string,
+  digest: string,
+): Promise<NewItem[]> => (await readList(ports, epoch, digest)).items;
 
 export interface AdditionsRun {
   readonly epoch: string;
@@ -98,7 +118,7 @@ export async function* additionsOf(
   ports: Ports,
   run: AdditionsRun,
   { end, until }: { readonly end: LogEnd; readonly until: number },
-): AsyncIterable<NewItem[]> {
+): AsyncIterable<AddedList> {
   const { directory } = ports;
   const { epoch } = run;
   const names = await listInJob(directory, epoch, layout.additions(epoch));
@@ -108,5 +128,5 @@ export async function* additionsOf(
   if (additions.length === 0) return;
   const belongs = await belongsTo(directory, run);
   for (const { addition, selections } of additions)
-    if (belongs(selections)) yield await readAddition(ports, epoch, addition);
+    if (belongs(selections)) yield await readList(ports, epoch, addition);
 }

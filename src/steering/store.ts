@@ -16,6 +16,7 @@ import {
   type Entry,
   type WritingPorts,
 } from './log.ts';
+import type { KeptSet } from './rules/kept.ts';
 import type { RequestState } from './rules/state.ts';
 
 const store = (
@@ -115,9 +116,9 @@ export const storeAdd = async (
   ports: WritingPorts,
   epoch: string,
   items: readonly NewItem[],
-  options: AddOptions,
+  options: AddOptions & { readonly kept?: KeptSet },
 ): Promise<Appended> => {
-  const addition = await storeAddition(ports, epoch, items);
+  const addition = await storeAddition(ports, epoch, items, options.kept);
   try {
     return await storeAddOfList(ports, epoch, addition, options);
   } catch (error) {

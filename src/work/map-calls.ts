@@ -78,7 +78,10 @@ export class MapCalls {
     };
     const reused = isResumed ? items.filter(isStored).length : 0;
     // Also selects the finished calls, if this run has begun a selection.
-    await this.write(() => ledger.add(items));
+    await this.write(async () => {
+      const others = ledger.inputs.noteKept(items);
+      await Promise.all([ledger.add(others), ledger.inputs.kept.write()]);
+    });
     const follower = new MapFollower(items, {
       ledger,
       clock,

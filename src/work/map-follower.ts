@@ -36,6 +36,8 @@ interface OpenCall {
   /** The ending whose files this host has not found yet. */
   unseen?: { readonly ending: string; readonly sinceMs: number; dueMs: number };
   wasRepeated?: true;
+  /** What `readAhead` has found of the result with this token. */
+  ahead?: { readonly token: number; readonly outcome: MapOutcome | null };
 }
 
 /** A poll reads a log only if a member has reported a new transaction. */
@@ -47,6 +49,7 @@ const WAITING_MAX = 512;
 /** These keep the outcomes of one poll within a line of the agent's protocol. */
 const OUTCOMES_MAX = 256;
 const CHARACTERS_MAX = 128 * 1024;
+const READS_AT_ONCE = 16;
 
 const textOf = (record: Result | null, stream: 'stdout' | 'stderr'): string =>
   record === null ? '' : inlineBytesOf(record[stream]).toString();
@@ -72,7 +75,26 @@ export class MapFollower {
     return [];
   }
 
+  /** Reads the results of the next done calls several at a time. */
+  private async readAhead(): Promise<void> {
+    const { ledger, corpus } = this.context;
+    const reads: (() => Promise<void>)[] = [];
+    let count = 0;
+    for (const call of this.open) {
+      if (++count > OUTCOMES_MAX) break;
+      const state = call.ahead === undefined ? ledger.item(call.item.item) : null;
+      if (state?.phase !== 'done') continue;
+      reads.push(async () => {
+        const outcome = await withRetry(corpus, () => this.resultOf(call, state));
+        call.ahead = { token: state.grants, outcome };
+      });
+    }
+    while (reads.length > 0)
+      await Promise.all(reads.splice(0, READS_AT_ONCE).map((read) => read()));
+  }
+
   private async poll(): Promise<MapOutcome[]> {
+    await this.readAhead();
     const { ledger, isEarlierFailure, add } = this.context;
     const outcomes: MapOutcome[] = [];
     const absent: NewItem[] = [];
@@ -102,6 +124,9 @@ export class MapFollower {
   /** Null while this host does not see the files, and if the call runs again. */
   private async outcomeOf(call: OpenCall, state: ItemState): Promise<MapOutcome | null> {
     const { clock, corpus, patienceMs } = this.context;
+    const { ahead } = call;
+    if (state.phase === 'done' && ahead?.token === state.grants && ahead.outcome !== null)
+      return ahead.outcome;
     const nowMs = clock.now();
     const ending = `${state.phase} ${state.grants}`;
     if (call.unseen?.ending !== ending) call.unseen = { ending, sinceMs: nowMs, dueMs: nowMs };

@@ -2,8 +2,10 @@
 import { dirname } from 'node:path';
 import { openForReading } from '../../fs/open.ts';
 import { readWholeFile } from '../../fs/read.ts';
+import { limitTo } from '../../fs/sync-slots.ts';
 import type { EndedItem } from '../../ledger/shard/follower.ts';
 import type { SharedDirectory } from '../../ports/directory.ts';
+import { isFlockstepError } from '../../records/errors.ts';
 import { outputLayout, StageLayout } from '../../records/output-layout.ts';
 import {
   parseInlineResult,
@@ -12,12 +14,15 @@ import {
   type Result,
 } from '../../records/result.ts';
 import { TableIndex, type TableFiles, type TableLine } from './table-index.ts';
+import { TableReader } from './table-reader.ts';
 import { latestOf, readResultFile, resultIn } from './published.ts';
 import type { ItemResult } from './item-result.ts';
 
 type Output = TableFiles & Pick<SharedDirectory, 'examine' | 'hostPath'>;
 type Status = EndedItem['status'];
 type Attempt = Pick<EndedItem, 'epoch' | 'item' | 'token'>;
+
+const withOpenFile = limitTo(64);
 
 const fileOf = ({ item }: Attempt, status: Status): string =>
   status === 'done' ? outputLayout.result(item) : outputLayout.failure(item);
@@ -28,9 +33,11 @@ const isOf = ({ epoch, token }: Attempt, record: Result | null): boolean =>
 export class ResultRecords {
   readonly #output: Output;
   readonly #tables: Readonly<Record<Status, TableIndex>>;
+  readonly #reader: TableReader;
 
   constructor(output: string | Output) {
     this.#output = typeof output === 'string' ? openForReading(output) : output;
+    this.#reader = new TableReader(this.#output);
     this.#tables = {
       done: new TableIndex(this.#output, outputLayout.results),
       failed: new TableIndex(this.#output, outputLayout.failures),
@@ -96,6 +103,28 @@ export class ResultRecords {
     const path = this.#output.hostPath(fileOf(attempt, 'done'));
     const record = resultIn(await readWholeFile(path, RESULT_BYTES_MAX));
     return isOf(attempt, record) ? record : null;
+  }
+
+  /**
+   * The published records of done items, read several at a time and without blocking. Null for one
+   * that is elsewhere or cannot be read: `ofFinished` finds it, or throws the error.
+   */
+  async readFinished(attempts: readonly Attempt[]): Promise<(Result | null)[]> {
+    const orNull = (error: unknown): null => {
+      if (isFlockstepError(error)) return null;
+      throw error;
+    };
+    if (attempts.length === 0) return [];
+    await this.#tables.done.updateWith(this.#reader).catch(orNull);
+    return Promise.all(attempts.map((attempt) => this.#readPublished(attempt).catch(orNull)));
+  }
+
+  async #readPublished(attempt: Attempt): Promise<Result | null> {
+    for (const line of this.linesOf(attempt, 'done')) {
+      const record = resultIn(await this.#reader.line(line));
+      if (record?.item === attempt.item) return record;
+    }
+    return withOpenFile(() => this.readFile(attempt));
   }
 
   /** Whether all contents that the record names are in `files/`. */

@@ -13,6 +13,7 @@ export type TableFiles = Pick<
 >;
 
 const SCAN_BYTES = 1024 * 1024;
+const SCANS_AT_ONCE = 8;
 /** Lines are mostly wanted in the order of their writing, so one read serves many. */
 const WINDOW_BYTES = 64 * 1024;
 const [ITEM_KEY, TOKEN_KEY] = [Buffer.from(',"item":"'), Buffer.from(',"token":')];
@@ -92,8 +93,14 @@ export interface TableLine {
   /** Path of the table, relative to the output directory. */
   readonly path: string;
   readonly token: number;
+  readonly offset: number;
+  readonly bytes: number;
   /** Null if the line is damaged. */
   readonly read: () => Result | null;
+}
+
+export interface PartReader {
+  part(path: string, offset: number, length: number): Promise<Buffer>;
 }
 
 export class TableIndex {
@@ -122,14 +129,43 @@ export class TableIndex {
   }
 
   #update(): void {
+    this.#list();
+    for (const table of this.#tables) this.#scan(table);
+    this.#isExpired = false;
+  }
+
+  /** Makes an update that is due, and blocks only for one listing. Searches may run meanwhile. */
+  async updateWith(reader: PartReader): Promise<void> {
+    if (!this.#isExpired) return;
+    this.#list();
+    for (let at = 0; at < this.#tables.length; at += SCANS_AT_ONCE) {
+      const tables = this.#tables.slice(at, at + SCANS_AT_ONCE);
+      await Promise.all(tables.map((table) => this.#scanWith(reader, table)));
+    }
+    this.#isExpired = false;
+  }
+
+  async #scanWith(reader: PartReader, table: Table): Promise<void> {
+    for (let wanted = SCAN_BYTES; ;) {
+      const from = table.indexedBytes;
+      const part = await reader.part(table.path, from, wanted);
+      if (table.indexedBytes !== from) continue;
+      for (const line of linesOfTable(part)) {
+        this.#add(table, line as Buffer);
+        table.indexedBytes += line.length;
+      }
+      if (part.length < wanted || wanted >= TABLE_BYTES_MAX) return;
+      wanted = table.indexedBytes === from ? 2 * wanted : SCAN_BYTES;
+    }
+  }
+
+  #list(): void {
     const known = new Set(this.#tables.map(({ path }) => path));
     for (const path of tablesIn(this.#files, this.#folder, null)) {
       if (known.has(path)) continue;
       const window = { offset: 0, bytes: Buffer.alloc(0) };
       this.#tables.push({ path, number: this.#tables.length, indexedBytes: 0, newFrom: 0, window });
     }
-    for (const table of this.#tables) this.#scan(table);
-    this.#isExpired = false;
   }
 
   /** The lines of an item as of the last update, the last one first. With `epoch`, only that job's. */
@@ -147,8 +183,9 @@ export class TableIndex {
         field('low') === low &&
         table.path.includes(`/${stageOwnerOf(epoch)}`)
       ) {
-        const read = (): Result | null => this.#read(table, field('offset'), field('bytes'));
-        lines.push({ path: table.path, token: field('token'), read });
+        const [offset, bytes] = [field('offset'), field('bytes')];
+        const read = (): Result | null => this.#read(table, offset, bytes);
+        lines.push({ path: table.path, token: field('token'), offset, bytes, read });
       }
       line = field('previous') - 1;
     }

@@ -5,8 +5,11 @@
 import { hash } from 'node:crypto';
 import { readdirSync, readlinkSync, realpathSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
+import { hashFile } from '../../fs/content.ts';
 import { existsNow, freshStatus } from '../../fs/file-stamp.ts';
 import { yieldIfDue } from '../../fs/listing.ts';
+import { limitTo } from '../../fs/sync-slots.ts';
+import { namedFileOf } from '../../inputs/file-finder.ts';
 import { namedFileNow } from '../../inputs/named-files.ts';
 import { shardOf, type ShardState } from '../../ledger/rules/ledger.ts';
 import type { Verdict, Verdicts } from '../../ledger/rules/versions.ts';
@@ -17,9 +20,12 @@ import {
   type OutcomeFields,
   type UsedFile,
 } from '../../records/items/python-call.ts';
+import type { NamedFile } from '../../records/items/item.ts';
 import { matchesStamp, parseStamp } from '../../records/items/stamp.ts';
+import type { Result } from '../../records/result.ts';
 import { bytesOfText } from '../../words/bytes.ts';
 import { digestOfFile } from '../results/export-guard.ts';
+import { shortDigest } from '../results/export-manifest.ts';
 import { outcomeFieldsOf } from '../results/pickles.ts';
 import { ResultRecords } from '../results/records.ts';
 
@@ -37,13 +43,38 @@ interface DoneCall {
   readonly fields: OutcomeFields;
 }
 
-const compareFile = (path: string, [, stamp, , digest]: UsedFile): Comparison => {
-  const [stored, now] = [parseStamp(stamp), namedFileNow(path)];
-  if (now === null) return 'absent';
+/** Null if the content decides. */
+const compareStamp = ([, stamp, , digest]: UsedFile, now: NamedFile): Comparison | null => {
+  const stored = parseStamp(stamp);
   if (stored?.bytes !== now.bytes) return 'changed';
   if (matchesStamp(stored, now) && (!digest || now.bytes > ALWAYS_READ_BYTES)) return 'same';
-  return digest && digestOfFile(bytesOfText(path), now.bytes) === digest ? 'same' : 'changed';
+  return digest ? null : 'changed';
 };
+
+const compareFile = (path: string, file: UsedFile): Comparison => {
+  const now = namedFileNow(path);
+  if (now === null) return 'absent';
+  const isSame = (): boolean => digestOfFile(bytesOfText(path), now.bytes) === file[3];
+  return compareStamp(file, now) ?? (isSame() ? 'same' : 'changed');
+};
+
+const withOpenFile = limitTo(64);
+
+/** Like `compareFile`, with one open that does not block. Null unless that is enough. */
+const compareFileAhead = async (path: string, file: UsedFile): Promise<Comparison | null> => {
+  const seen: { now?: NamedFile | null } = {};
+  const content = await hashFile(bytesOfText(path), {
+    maxBytes: file[3] ? ALWAYS_READ_BYTES : 0,
+    follow: true,
+    onStatus: (status) => (seen.now = namedFileOf(path, status)),
+  });
+  if (!seen.now) return null;
+  const comparison = compareStamp(file, seen.now);
+  if (comparison !== null || content.kind !== 'content') return comparison;
+  return shortDigest(content.sha256) === file[3] ? 'same' : 'changed';
+};
+
+const keyOf = (path: string, file: UsedFile): string => `${file[1]} ${file[3]} ${path}`;
 
 const compareFolder = (path: string, [, digest]: UsedFile): Comparison => {
   try {
@@ -86,12 +117,16 @@ export class CallFiles {
   private readonly project: string;
   private readonly states: () => readonly ShardState[];
   private readonly compared = new Map<string, Comparison>();
+  private comparedAhead = new Map<string, Comparison | null>();
+  private readonly lastSelection: number | undefined;
   /** The identities of the calls that have written a file, by selection and path. */
   private writers: Map<string, Set<string>> | undefined;
   /** The outputs of the calls that the present run has made so far. */
   private readonly writtenInRun = new Set<string>();
 
-  constructor(output: string, states: () => readonly ShardState[]) {
+  /** `lastSelection` is that of the last run, if `states` show the present one's. */
+  constructor(output: string, states: () => readonly ShardState[], lastSelection?: number) {
+    this.lastSelection = lastSelection;
     this.output = output;
     this.project = realpathSync(dirname(resolve(output)));
     this.states = states;
@@ -100,6 +135,24 @@ export class CallFiles {
   /** Makes the next comparison look at the files again. */
   expire(): void {
     this.compared.clear();
+    this.comparedAhead = new Map();
+  }
+
+  /** Compares the files of these calls several at a time, for the questions until `expire`. */
+  async compareAhead(records: readonly Result[]): Promise<void> {
+    const wanted = new Map<string, readonly [string, UsedFile]>();
+    for (const record of records) {
+      const fields = record.stdout.file ? null : outcomeFieldsOf(record, this.output);
+      if (fields === null) continue;
+      for (const file of [...(fields.files ?? []), ...(fields.written ?? [])]) {
+        const path = this.pathNow(file, fields);
+        wanted.set(keyOf(path, file), [path, file]);
+      }
+    }
+    const found = [...wanted].map(
+      async ([key, used]) => [key, await withOpenFile(() => compareFileAhead(...used))] as const,
+    );
+    this.comparedAhead = new Map(await Promise.all(found));
   }
 
   /** The names of the files, folders and links that the call has read, and that differ now. */
@@ -154,9 +207,10 @@ export class CallFiles {
   }
 
   private compare(kind: Kind, path: string, file: UsedFile): Comparison {
-    const key = `${file[1]} ${file[3]} ${path}`;
-    const comparison = this.compared.get(key) ?? COMPARE[kind](path, file);
-    if (this.compared.size === COMPARISONS_REMEMBERED) this.expire();
+    const key = keyOf(path, file);
+    const comparison =
+      this.compared.get(key) ?? this.comparedAhead.get(key) ?? COMPARE[kind](path, file);
+    if (this.compared.size === COMPARISONS_REMEMBERED) this.compared.clear();
     this.compared.set(key, comparison);
     return comparison;
   }
@@ -168,7 +222,7 @@ export class CallFiles {
     const states = this.states();
     const shard = states[shardOf(item, states.length)];
     // The last run may have selected the other writers. A single one there has replaced the output.
-    return [shard?.items.get(item)?.selection, shard?.selection].some(
+    return [shard?.items.get(item)?.selection, shard?.selection, this.lastSelection].some(
       (selection) => (writers.get(`${selection} ${path}`)?.size ?? 0) > 1,
     );
   }

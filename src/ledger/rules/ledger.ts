@@ -312,6 +312,7 @@ export type Applied = { readonly ok: true } | { readonly ok: false; readonly inv
 const invalid = (reason: string): Applied => ({ ok: false, invalid: reason });
 
 const OUTSIDE_OPERATIONS: ReadonlySet<string> = new Set([
+  'keep',
   'add',
   'select',
   'again',

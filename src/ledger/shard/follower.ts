@@ -161,7 +161,8 @@ export class ShardFollower {
    * Reads the log as far as fresh listings show it. `origin` is the creator of the job. Throws E_RECORD
    * if the log no longer has the position, for longer than a listing can be stale.
    */
-  async read(origin: string): Promise<void> {
+  async read(origin: string, known?: ShardState): Promise<void> {
+    if (!this.#isRecovered && known !== undefined) await this.#reader.skipToCopy(known);
     await (this.#isRecovered ? this.#reader.readListed() : this.#reader.recover(origin));
     this.#isRecovered = true;
     const { ports, visibilityPatienceMs } = this.#context;
@@ -244,6 +245,8 @@ export class ShardFollower {
 
   *#newEndings(): Generator<Ending> {
     yield* this.#endings.values();
+    // The search reads every transaction, and without a text to mention it finds only failures.
+    if (this.#mentioning?.length === 0 && this.state.items.failures().next().done === true) return;
     yield* this.#skippedEndings();
   }
 

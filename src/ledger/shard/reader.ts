@@ -10,6 +10,8 @@ import { FlockstepError } from '../../records/errors.ts';
 import { EMPTY, openRecord } from '../../records/envelope.ts';
 import { layout } from '../../records/layout.ts';
 import { applyTransaction, emptyShard, type ShardState } from '../rules/ledger.ts';
+import { captureShard, decodeSnapshot, encodeSnapshot } from '../rules/snapshot.ts';
+import { BINARY } from '../../records/items/snapshot-forms.ts';
 import { DAMAGE_TIMEOUT_MS, TRANSACTION_BYTES_MAX } from '../../records/limits.ts';
 import { TRANSACTION, type Transaction } from '../../records/record-kinds.ts';
 import type { ReaderContext } from '../types.ts';
@@ -112,6 +114,15 @@ export class ShardReader {
   /** Loads the newest snapshot if it is ahead of the state. Returns whether it did. */
   async loadNewerSnapshot(): Promise<boolean> {
     return this.#skipTo(await this.snapshots.newest(this.#state.number));
+  }
+
+  /** Takes a copy of a state that another reader in this process has, unless it is of another job. */
+  async skipToCopy(known: ShardState): Promise<void> {
+    if (known.number <= this.#state.number) return;
+    const steps = encodeSnapshot(captureShard(known, true), '0'.repeat(32), BINARY);
+    const bytes = await this.snapshots.inSlices(steps);
+    const copy = await this.snapshots.inSlices(decodeSnapshot(bytes, this.#state, BINARY));
+    if (copy.ok) this.#skipTo(copy.state);
   }
 
   #skipTo(beyond: ShardState | null): boolean {

@@ -152,8 +152,10 @@ export const describeRound = (round: Round): Description =>
     [fact('job', round.epoch), fact('command', round.command), fact('begun by', round.incarnation)],
   );
 
-export const describeAddition = ({ epoch, items }: Addition): Description =>
-  description(plural(items.length, 'item'), [fact('job', epoch)]);
+export const describeAddition = ({ epoch, items, kept }: Addition): Description =>
+  description(kept === undefined ? plural(items.length, 'item') : 'calls that were done', [
+    fact('job', epoch),
+  ]);
 
 export const describeRequest = ({ position, request, state }: StoredRequest): Description =>
   description(`number ${position}: ${request.kind}`, [

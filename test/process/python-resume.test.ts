@@ -1,0 +1,133 @@
+/** What a Python script reads and writes for the calls that are done, and what readers see afterwards. */
+import assert from 'node:assert/strict';
+import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { test, type TestContext } from 'node:test';
+import { missingCloudpickle as skip, PACKAGE_PATH, PYTHON } from '../support/python.ts';
+import { setUp } from './submit-place.ts';
+
+const CALLS = 200;
+const WATCHED = `NODE_OPTIONS='--import ${new URL('targets/executor-opens.js', import.meta.url).href}'`;
+
+/** Its arguments are the keywords of the executor, the numbers, and a statement for the end. */
+const SCRIPT = `
+import os, signal, subprocess, sys, time, flockstep
+
+def double(number):
+    with open(f"in/{number % 50}") as file:
+        return int(file.read()) * number
+
+def current():
+    return len(subprocess.check_output(["flockstep", "results", "--current", "--columns", "input"]).split())
+
+def begin(batch_job):
+    while not os.path.getsize("queue"):
+        time.sleep(0.1)
+    subprocess.run(["begin", str(batch_job)], check=True)
+
+def main(options, numbers, ending="pass"):
+    pool = flockstep.Executor(workers=2, **eval(options))
+    results = pool.map(double, eval(numbers))
+    exec(ending)
+    if "nodes" not in options:
+        assert list(results) == [2 * number for number in eval(numbers)]
+
+main(*sys.argv[1:])
+`;
+
+const scriptIn = (context: TestContext) => {
+  const place = setUp(context);
+  const { root } = place;
+  writeFileSync(join(root, 'script.py'), SCRIPT);
+  for (let number = 0; number < 50; number++) writeFileSync(join(root, `in/${number}`), '2');
+  const records = (): string[] =>
+    readdirSync(root, { recursive: true, encoding: 'utf8' })
+      .filter((name) => /\/(ledger|additions|requests|summaries)\/.*\.\w+$/.test(name))
+      .map((name) => join(root, name))
+      .filter((path) => statSync(path).isFile());
+  return {
+    ...place,
+    python: (words: string): string =>
+      `FLOCKSTEP=$PWD/bin/flockstep PYTHONPATH='${PACKAGE_PATH}' '${PYTHON}' -B script.py ${words}`,
+    /** Runs lines of bash. Returns the records from before, and the item keys in the new ones. */
+    observe: (lines: string, status = 0): { old: string[]; keys: Set<string> } => {
+      const old = records();
+      place.run(lines, status);
+      const added = records().filter((path) => !old.includes(path) && path.endsWith('.json'));
+      const text = added.map((path) => readFileSync(path, 'utf8')).join('');
+      const lists = text.match(/"item":"\w+"|"(keys|except)":\[.*?\]/g) ?? [];
+      return { old, keys: new Set(lists.join().match(/[0-9a-f]{64}/g)) };
+    },
+    opens: (kind: string): string[] =>
+      place.lines('opens').flatMap((line) => new RegExp(`^${kind} (.*)`).exec(line)?.[1] ?? []),
+    current: async (): Promise<number[]> => {
+      const { stdout } = await place.call('flockstep results --current --columns input');
+      return (stdout.match(/\d+/g) ?? []).map(Number).toSorted((a, b) => a - b);
+    },
+  };
+};
+
+const range = (from: number, to: number): number[] =>
+  Array.from({ length: to - from }, (_, index) => from + index);
+
+test(
+  'a script that resumes reads the ledger once, and writes only for changed calls',
+  { skip },
+  async (t) => {
+    const { run, python, observe, opens, current, call, lines } = scriptIn(t);
+    run(python(`{} 'range(${CALLS})'`));
+
+    run(`printf '#!/bin/sh\\necho >>ran; exit 1' >bin/mkfifo; chmod +x bin/mkfifo`);
+    const unchanged = observe(`${WATCHED} ${python(`{} 'range(${CALLS})'`)}; rm bin/mkfifo`);
+    assert.deepEqual(lines('ran'), [], 'no worker host has started');
+    assert.equal(unchanged.keys.size, 0);
+    const read = opens('\\w+').filter(
+      (path) => unchanged.old.includes(path) && path.includes('/ledger/'),
+    );
+    assert.ok(read.length > 0);
+    assert.deepEqual(read, [...new Set(read)]);
+    const isOfCall = (path: string): boolean => /\/results\/.|\/in\/\d+$/.test(path);
+    assert.deepEqual(opens('blocking').filter(isOfCall), []);
+    assert.ok(new Set(opens('pooled').filter(isOfCall)).size > 50);
+    assert.deepEqual(await current(), range(0, CALLS));
+
+    const changed = observe(python(`{} 'range(2, ${CALLS + 3})'`));
+    assert.equal(changed.keys.size, 2 + 3);
+    assert.deepEqual(await current(), range(2, CALLS + 3));
+
+    // The request is stored before the script ends, and also when it is killed at once.
+    const wait = `while current() != ${CALLS}: time.sleep(1)`;
+    assert.equal(observe(python(`{} 'range(${CALLS})' '${wait}'`)).keys.size, 3 + 2);
+    const kill = 'list(results); os.kill(os.getpid(), signal.SIGKILL)';
+    run(`${python(`{} 'range(1, ${CALLS})' '${kill}'`)} | cat`);
+    assert.deepEqual(await current(), range(1, CALLS));
+    await call('flockstep verify');
+  },
+);
+
+test(
+  'with nodes, a script writes only for its new calls, and the nodes select the others',
+  { skip },
+  async (t) => {
+    const { run, python, observe, opens, current, call } = scriptIn(t);
+    run(python(`'dict(results="files")' 'range(${CALLS})'`));
+    const options = `'dict(results="files", nodes=1, time="10m", leave_idle=1)'`;
+
+    assert.equal(observe(`${WATCHED} ${python(`${options} 'range(1, ${CALLS})'`)}`).keys.size, 0);
+    const isRecord = (path: string): boolean => /\/results\/..\/\w+\.json$/.test(path);
+    assert.deepEqual(
+      [opens('blocking'), opens('pooled')].map((paths) => paths.filter(isRecord).length),
+      [0, CALLS - 1],
+    );
+
+    const { keys } = observe(`${python(`${options} 'range(1, ${CALLS + 1})'`)} && begin 1`);
+    assert.equal(keys.size, 1 + 1);
+    assert.deepEqual(await current(), range(1, CALLS + 1));
+
+    // These done calls come after the nodes have ended.
+    const late = `begin(2); list(pool.map(double, range(${CALLS - 1})))`;
+    run(python(`${options} '[${CALLS + 1}]' '${late}'`));
+    assert.deepEqual(await current(), [...range(0, CALLS - 1), CALLS + 1]);
+    await call('flockstep verify');
+  },
+);
