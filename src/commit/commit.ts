@@ -5,20 +5,25 @@
  * A success with output or files:
  *
  *   step                                          a crash after it leaves
- *   1 seal: sync the stage, check it is unchanged  a leased item, which runs again
- *   2 commit: the ledger accepts the record        a committing item; any master repeats 3 to 6
- *   3 publish: contents, then the record           the same; the record may be visible
- *   4 adopt: with --feedback, files become items   the same
- *   5 sync directories and tables, for many items  the same
- *   6 finish: the ledger marks the item done       a done item, and a stage that `gc` removes
+ *   1 seal: sync the staged files, link them      a leased item, which runs again, and whole contents
+ *     into files/, and sync those names           that no record names, which `gc --replaced` frees
+ *   2 commit: the ledger accepts the record       a committing item; any master repeats 3 to 7
+ *   3 publish the record                          the same; the record may be visible
+ *   4 adopt: with --feedback, files become items  the same
+ *   5 sync records' names and tables, for many    the same
+ *   6 finish: the ledger marks the item done      a done item, and a stage that `gc` removes
  *   7 discard the stage
+ *
+ * So no step after the first needs the stage, and its names are never synced. The exception is a record
+ * that is too large for the ledger, which step 1 stages durably. Earlier releases stored the contents
+ * in step 3, so a master that repeats this step takes a missing content from the stage.
  *
  * A failure, or a success that left nothing, is one transaction that no master repeats. Therefore the
  * output directory changes first:
  *
- *   1 supersede: remove earlier records, durably   a leased item, which runs again
- *   2 of a failure: seal, publish and sync         the same; the next attempt replaces the record
- *   3 the ledger marks the item done or failed     an ended item, and a stage that `gc` removes
+ *   1 supersede: remove earlier records, durably  a leased item, which runs again
+ *   2 of a failure: seal, publish and sync        the same; the next attempt replaces the record
+ *   3 the ledger marks the item done or failed    an ended item, and a stage that `gc` removes
  *   4 discard the stage
  *
  * The record of a failure names the files of its attempt, which are never adopted. A failure that
@@ -62,6 +67,7 @@ const UNFINISHED_MAX = 1_024;
 const UNFINISHED_MS_MAX = 20_000;
 /** The poll interval for the record of a committing item that this host does not see yet. */
 const REPLAY_PAUSE_MS = 100;
+const DISCARDS_AT_ONCE = 16;
 
 type LeaseName = Pick<Lease, 'item' | 'token'>;
 
@@ -286,6 +292,7 @@ export class CommitPath {
   async replay(timeoutMs: number, onPublished: () => void): Promise<void> {
     if (isFaultInjected('no-replay')) return;
     const { corpus, ledger, adopt } = this.#context;
+    corpus.noteDepartures?.();
     const batch: Unfinished[] = [];
     for (const entry of ledger.committing()) {
       const { item, token, record, sealed } = entry;
@@ -337,14 +344,27 @@ export class CommitPath {
     await corpus.settle();
     await awaitValidProof();
     const decisions = await Promise.all(batch.map(({ lease }) => ledger.finishCommit(lease)));
+    const staged: LeaseName[] = [];
     for (const [index, { lease, hasStage }] of batch.entries()) {
       const decision = decisions[index];
       invariant(decision !== undefined, 'the ledger answers each request');
       invariant(!decision.ok || decision.phase === 'done', 'a finished item is done');
       // A master that has taken the item over may still need the stage, and removes it itself.
       const isTakenOver = !decision.ok && decision.refusal === 'stale';
-      if (hasStage && !isTakenOver) await corpus.discard(lease.item, lease.token);
+      if (hasStage && !isTakenOver) staged.push(lease);
     }
+    await this.#discardAll(staged);
+  }
+
+  /** Neighbours share a folder, whose removals do not overlap, so each series takes a run of them. */
+  async #discardAll(leases: readonly LeaseName[]): Promise<void> {
+    const length = Math.ceil(leases.length / DISCARDS_AT_ONCE);
+    const series = Array.from({ length: DISCARDS_AT_ONCE }, async (_, index) => {
+      for (const { item, token } of leases.slice(index * length, (index + 1) * length))
+        await this.#context.corpus.discard(item, token);
+    });
+    for (const outcome of await Promise.allSettled(series))
+      if (outcome.status === 'rejected') throw outcome.reason;
   }
 
   async #complete({ lease, summary, hasStage }: Attempt): Promise<Decision> {
@@ -363,7 +383,10 @@ export class CommitPath {
     // A rerun restarts the count of attempts at 1, but not that of tokens.
     const wasGrantedBefore =
       lease.token > lease.attempts && !isFaultInjected('older-table-line-kept');
-    return withRetry(corpus, () => corpus.mayHaveTableLine?.(wasGrantedBefore) === true);
+    return withRetry(
+      corpus,
+      async () => (await corpus.mayHaveTableLine?.(wasGrantedBefore)) === true,
+    );
   }
 
   async #partsOf(

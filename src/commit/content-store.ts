@@ -79,7 +79,7 @@ export class ContentStore {
 
   /** A client may go on for a while to report a name as absent that it has just made itself. */
   async #awaitOwn(target: string, content: ContentName): Promise<Found> {
-    return this.#files.exists(target)
+    return (await this.#files.exists(target))
       ? 'durable'
       : this.#verify(target, content, OWN_NAME_TIMEOUT_MS);
   }
@@ -96,7 +96,7 @@ export class ContentStore {
     );
   }
 
-  /** Returns false if another process stored the content first. */
+  /** Returns false if another process stored the content first, after which `source` may be gone. */
   async #add(
     source: FilePath,
     target: string,
@@ -105,6 +105,10 @@ export class ContentStore {
   ): Promise<boolean> {
     const found = known ?? (await this.#files.hash(source, content.bytes, OWN_NAME_TIMEOUT_MS));
     if (found.kind === 'unreadable') throw this.#unreadable(String(source), found);
+    const isStored =
+      found.kind === 'absent' &&
+      (await this.#verify(target, content, VISIBILITY_TIMEOUT_MS)) !== 'absent';
+    if (isStored) return false;
     if (found.kind !== 'content' || found.sha256 !== content.sha256)
       throw this.#badSource(source, found.kind === 'content' ? 'changed' : found.kind);
     // A file with other hard links is copied, because it could be changed through them.
@@ -115,7 +119,7 @@ export class ContentStore {
       await this.#files.replace(copy, target);
       return true;
     } catch (error) {
-      if (!this.#files.exists(target)) throw error;
+      if (!(await this.#files.exists(target))) throw error;
       return false;
     }
   }

@@ -5,7 +5,7 @@
  * Guarantee: when `sync` resolves, every change that was noted before the call is durable.
  */
 import type { OutputFiles } from '../ports/output-files.ts';
-import { SerialQueue } from '../ports/queues.ts';
+import { Batcher } from '../ports/queues.ts';
 
 /** Returns '' for a name in the root. */
 export const parentOf = (path: string): string => path.slice(0, Math.max(0, path.lastIndexOf('/')));
@@ -15,7 +15,7 @@ export class Directories {
   readonly #made = new Map<string, Promise<void>>();
   readonly #changed = new Set<string>();
   /** A caller never joins a running sync, which may have begun before the caller's change. */
-  readonly #syncs = new SerialQueue();
+  readonly #syncs = new Batcher(() => this.#syncChanged());
 
   constructor(files: OutputFiles) {
     this.#files = files;
@@ -53,19 +53,21 @@ export class Directories {
   }
 
   sync(): Promise<void> {
-    return this.#syncs.run(async () => {
-      const paths = [...this.#changed];
-      this.#changed.clear();
-      const failures: unknown[] = [];
-      await Promise.all(
-        paths.map((path) =>
-          this.#files.syncDirectory(path).catch((error: unknown) => {
-            this.#changed.add(path);
-            failures.push(error);
-          }),
-        ),
-      );
-      if (failures.length > 0) throw failures[0];
-    });
+    return this.#syncs.add('', undefined);
+  }
+
+  async #syncChanged(): Promise<void> {
+    const paths = [...this.#changed];
+    this.#changed.clear();
+    const failures: unknown[] = [];
+    await Promise.all(
+      paths.map((path) =>
+        this.#files.syncDirectory(path).catch((error: unknown) => {
+          this.#changed.add(path);
+          failures.push(error);
+        }),
+      ),
+    );
+    if (failures.length > 0) throw failures[0];
   }
 }

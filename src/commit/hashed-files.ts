@@ -22,7 +22,7 @@ const ANY_SIZE = Number.MAX_SAFE_INTEGER;
 const SYNCS_AT_ONCE = 32;
 
 /** Calls `sync` on every path, and returns the errors. */
-export const syncEach = async (
+const syncEach = async (
   paths: readonly FilePath[],
   sync: (path: FilePath) => Promise<void>,
 ): Promise<unknown[]> => {
@@ -41,6 +41,8 @@ interface FileVersion {
   readonly version: string | null;
   isSynced: boolean;
   content: ContentFacts | null;
+  /** Set if the sync has read the file too. */
+  attributes?: Attributes;
 }
 
 export class HashedFiles {
@@ -69,6 +71,10 @@ export class HashedFiles {
     onAttributes?: (attributes: Attributes) => void,
   ): Promise<ContentFacts | ContentRefusal> {
     const file = await this.current(path);
+    if (file.content !== null && file.attributes !== undefined) {
+      onAttributes?.(file.attributes);
+      return file.content;
+    }
     const found = await this.files.hash(path, ANY_SIZE, 0, onAttributes);
     file.content = found.kind === 'content' ? found : null;
     return found;
@@ -84,7 +90,11 @@ export class HashedFiles {
     if (failure !== undefined) throw failure;
     const file = await this.current(path);
     try {
-      if (!file.isSynced) await this.files.syncFile(path);
+      if (!file.isSynced)
+        await this.files.syncFile(path, (content, attributes) => {
+          file.content = content;
+          file.attributes = attributes;
+        });
       file.isSynced = true;
     } catch (error) {
       const isLost = isFlockstepError(error) && error.details['operation'] === 'sync';

@@ -22,11 +22,14 @@ export interface OutputBudgets {
   readonly outputFileBytesMax: number;
 }
 
-interface Attempt {
+export interface StagedAttempt {
   readonly epoch: string;
   readonly item: string;
   readonly token: number;
+  readonly out: string;
   readonly hashed: HashedFiles;
+  /** Makes the directory for the targets of links, and returns its path. */
+  readonly makeLinks: () => Promise<string>;
 }
 
 type Name = Pick<OutputFile, 'name' | 'nameBase64'>;
@@ -43,7 +46,13 @@ const nameOf = ({ name, nameBytes }: Pick<TreeEntry, 'name' | 'nameBytes'>): Nam
 const recordedBytesOf = ({ name, nameBase64 = '' }: Name): number =>
   Buffer.byteLength(JSON.stringify(name)) + nameBase64.length;
 
-const outOf = ({ epoch, item, token }: Attempt): string => new StageLayout(epoch).out(item, token);
+/** Readers recognise a link into {out} by the path that they can derive from the record. */
+const storedTarget = (target: Uint8Array, { epoch, item, token, out }: StagedAttempt): Buffer => {
+  // Latin-1 keeps every byte of a name.
+  const text = `${Buffer.from(target).toString('latin1')}/`;
+  const stored = text.replace(`/${out}/`, `/${new StageLayout(epoch).out(item, token)}/`);
+  return Buffer.from(stored.slice(0, -1), 'latin1');
+};
 
 const about = (name: string, what: string): string =>
   name === '' ? `{out} ${what}` : `${shortened(JSON.stringify(name))} in {out} ${what}`;
@@ -63,13 +72,14 @@ const exceededLimit = (files: readonly OutputFile[], budgets: OutputBudgets): st
 const stageLink = async (
   files: OutputFiles,
   path: FilePath,
-  links: string,
+  attempt: StagedAttempt,
 ): Promise<Content | string> => {
-  const target = files.readLink(path);
-  if (target === null) return 'is no longer a symbolic link';
+  const found = await files.readLink(path);
+  if (found === null) return 'is no longer a symbolic link';
+  const target = storedTarget(found, attempt);
   const sha256 = contentDigest(target);
   try {
-    await files.makeDirectory(links);
+    const links = await attempt.makeLinks();
     await files.replace(await files.writeTemporary(links, target), `${links}/${sha256}`);
   } catch (error) {
     if (storeErrnoOf(error) !== 'ENOENT') throw error;
@@ -82,19 +92,18 @@ const stageLink = async (
 const contentOf = async (
   files: OutputFiles,
   entry: TreeEntry,
-  { epoch, item, token, hashed }: Attempt,
+  attempt: StagedAttempt,
 ): Promise<Content | string> => {
   const name = nameOf(entry);
-  const stages = new StageLayout(epoch);
-  const path = pathOfFile(stages.out(item, token), name);
+  const path = pathOfFile(attempt.out, name);
   if (Buffer.byteLength(files.hostPath('')) + 1 + Buffer.byteLength(path) > HOST_PATH_BYTES_MAX)
     return `has a path of more than ${HOST_PATH_BYTES_MAX} bytes, the limit of the system`;
   if (name.name.length > NAME_CHARACTERS_MAX) return 'has too long a name';
   if (entry.kind === 'closed') return `is a directory that cannot be listed: ${entry.errno}`;
   if (entry.kind === 'other') return 'is not a regular file';
-  if (entry.kind === 'link') return stageLink(files, path, stages.links(item, token));
+  if (entry.kind === 'link') return stageLink(files, path, attempt);
   let attributes: Attributes | undefined;
-  const found = await hashed.hash(path, (seen) => (attributes = seen));
+  const found = await attempt.hashed.hash(path, (seen) => (attributes = seen));
   if (found.kind !== 'content') return found.text;
   return { sha256: found.sha256, bytes: found.bytes, ...attributes };
 };
@@ -102,13 +111,13 @@ const contentOf = async (
 /** Moves {out} out of the stage as a whole, because there is no bound on the time to store each file. */
 const keepUnlisted = async (
   files: OutputFiles,
-  attempt: Attempt,
+  attempt: StagedAttempt,
   reason: string,
 ): Promise<Inventory> => {
   const target = outputLayout.unlisted(attempt.item, attempt);
   const directories = new Directories(files);
   await directories.make(parentOf(target));
-  await files.move(outOf(attempt), target);
+  await files.move(attempt.out, target);
   directories.noteName(target);
   await directories.sync();
   return { refused: `${reason}; kept in the output directory as ${target}`, isOverLimit: true };
@@ -116,15 +125,15 @@ const keepUnlisted = async (
 
 export const takeInventory = async (
   files: OutputFiles,
-  attempt: Attempt,
+  attempt: StagedAttempt,
   budgets: OutputBudgets,
 ): Promise<Inventory> => {
-  const out = outOf(attempt);
+  const { out } = attempt;
   const entriesMax = Math.max(budgets.outputFilesMax, OUTPUT_FILES_MAX_DEFAULT);
   const tooMany = `left more than ${entriesMax} files and directories in {out} (--max-out-files)`;
-  if (!files.isDirectory(out)) {
+  if (!(await files.isDirectory(out))) {
     // This call is repeated if `keepUnlisted` fails, possibly after its move.
-    if (files.isDirectory(outputLayout.unlisted(attempt.item, attempt)))
+    if (await files.isDirectory(outputLayout.unlisted(attempt.item, attempt)))
       return keepUnlisted(files, attempt, tooMany);
     return { refused: 'the {out} directory is gone, or no directory any more' };
   }

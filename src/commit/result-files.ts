@@ -27,7 +27,7 @@ export class ResultFiles {
   readonly #directories: Directories;
   readonly #epoch: string;
   /** Whether the folder existed at the start, and so may hold records of another job. */
-  readonly #existed: Readonly<Record<Folder, boolean>>;
+  readonly #existed: Readonly<Record<Folder, Promise<boolean>>>;
 
   constructor(files: OutputFiles, directories: Directories, epoch: string) {
     this.#files = files;
@@ -51,7 +51,7 @@ export class ResultFiles {
       // An identical file is rewritten too, because its writer's fsync may have failed.
       const temporary = await this.#files.writeTemporary(parentOf(path), record);
       try {
-        const visible = this.#files.read(path, RESULT_BYTES_MAX);
+        const visible = await this.#files.read(path, RESULT_BYTES_MAX);
         const isSame = visible !== null && Buffer.compare(visible, record) === 0;
         const before = isSame ? null : this.#open(path, item, visible);
         if (before !== null && !this.#isEarlier(before, token)) return 'duplicate';
@@ -66,7 +66,7 @@ export class ResultFiles {
   }
 
   /** Returns the bytes of an item's result file, or null if there is none. */
-  read(item: string): Uint8Array | null {
+  read(item: string): Promise<Uint8Array | null> {
     return this.#files.read(outputLayout.result(item), RESULT_BYTES_MAX);
   }
 
@@ -76,9 +76,9 @@ export class ResultFiles {
    */
   async removeEarlier(folder: Folder, item: string, token: number): Promise<boolean> {
     // Saves a file system request in the common case.
-    if (token === 1 && !this.#existed[folder]) return false;
+    if (token === 1 && !(await this.#existed[folder])) return false;
     const path = pathOf(folder, item);
-    const visible = this.#files.read(path, RESULT_BYTES_MAX);
+    const visible = await this.#files.read(path, RESULT_BYTES_MAX);
     // With a later token the directory is synced anyway: an earlier attempt may have removed the
     // name and died before its sync.
     if (visible === null && token === 1) return false;

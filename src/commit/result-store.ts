@@ -3,7 +3,7 @@
  * the order of the calls.
  *
  * Guarantee: any master may repeat any call after an error or a crash, with the same outcome. A
- * record is not visible before the contents that it names. Not guaranteed: that every content in
+ * record is not committed or visible before the contents that it names. Not guaranteed: that every content in
  * `files/` belongs to a record.
  */
 import { invariant } from '../records/assert.ts';
@@ -61,12 +61,14 @@ export class ResultStore implements ResultPort {
   readonly #stages: StageLayout;
   readonly #stage: Stage;
   readonly #directories: Directories;
+  /** Apart from `#directories`, because every commit waits for these names and for no others. */
+  readonly #contentNames: Directories;
   readonly #contents: ContentStore;
   readonly #records: ResultFiles;
   readonly #flatFiles: FlatFiles;
   readonly #tables: Readonly<Record<Folder, ResultTable>> | null;
   /** The tables that existed at the first call of `mayHaveTableLine`. */
-  #tableNames: readonly string[] | null = null;
+  #tableNames: Promise<string[]> | null = null;
   /** The files of each record in this job's tables, by the record's digest. Read on first use. */
   #tabledFiles: Map<string, OutputFile[]> | null = null;
   readonly #tableReads = new SerialQueue();
@@ -86,20 +88,21 @@ export class ResultStore implements ResultPort {
     this.#stages = new StageLayout(epoch);
     this.#stage = new Stage(files, this.#stages);
     this.#directories = directories;
-    this.#contents = new ContentStore(files, directories);
+    this.#contentNames = new Directories(files);
+    this.#contents = new ContentStore(files, this.#contentNames);
     this.#records = new ResultFiles(files, directories, epoch);
     this.#flatFiles = new FlatFiles(files);
     this.#tables =
       results === 'table' ? { results: tableIn('results'), failures: tableIn('failures') } : null;
   }
 
-  stage(item: string, token: number): Promise<string> {
-    return this.#stage.create(item, token);
+  stage(item: string, token: number, hasInput = false): Promise<string> {
+    return this.#stage.create(item, token, hasInput);
   }
 
   inventory(item: string, token: number): Promise<Inventory> {
-    const hashed = this.#stage.hashedOf(item, token);
-    return takeInventory(this.#files, { epoch: this.#epoch, item, token, hashed }, this.#budgets);
+    const attempt = { epoch: this.#epoch, item, token, ...this.#stage.partsOf(item, token) };
+    return takeInventory(this.#files, attempt, this.#budgets);
   }
 
   isStageIntact(item: string, token: number): Promise<boolean> {
@@ -114,14 +117,33 @@ export class ResultStore implements ResultPort {
     return this.#stage.spooled(item, token);
   }
 
-  seal(
+  async seal(
     item: string,
     token: number,
     _files: readonly OutputFile[],
     record: Uint8Array,
     isInline = false,
   ): Promise<void> {
-    return this.#stage.seal(item, token, record, isInline);
+    const opened = openResult(record);
+    invariant(
+      opened.ok && opened.value.item === item && opened.value.token === token,
+      'a stage is sealed with a record of its own attempt',
+    );
+    await this.#storeContents(opened.value);
+    if (!isInline) await this.#stage.keepRecord(item, token, record);
+  }
+
+  /** The data is synced before it gets its name, and the name before a record refers to it. */
+  async #storeContents(result: Result): Promise<void> {
+    if (stagedOf(result).length === 0) return;
+    await this.#stage.seal(result, (file, known) =>
+      this.#contents.place(file.path, outputLayout.file(file.sha256), file, known),
+    );
+    await this.#contentNames.sync();
+  }
+
+  noteDepartures(): void {
+    this.#stage.noteDepartures();
   }
 
   upgradeStage(item: string, token: number): Promise<void> {
@@ -136,7 +158,7 @@ export class ResultStore implements ResultPort {
     value?: Result,
   ): Promise<'published' | 'duplicate' | 'missing'> {
     const sealed = this.#stages.sealed(item, token);
-    const record = inline ?? this.#files.read(sealed, RESULT_BYTES_MAX);
+    const record = inline ?? (await this.#files.read(sealed, RESULT_BYTES_MAX));
     if (record === null) return this.#findPublished(item, token, recordSha256);
     const opened = RESULT.is(value) ? ({ ok: true, value } as const) : openResult(record);
     if (!opened.ok) throw this.#damaged(sealed, opened.reason);
@@ -149,6 +171,8 @@ export class ResultStore implements ResultPort {
   }
 
   async settle(): Promise<void> {
+    // A repeated publication may have stored contents.
+    await this.#contentNames.sync();
     if (isFaultInjected('table-synced-last'))
       return this.#directories.sync().then(() => this.#tables?.results.sync());
     if (!isFaultInjected('no-table-sync')) await this.#tables?.results.sync();
@@ -159,7 +183,7 @@ export class ResultStore implements ResultPort {
   async publishFailure(item: string, token: number, record: Uint8Array): Promise<void> {
     const opened = openResult(record);
     invariant(opened.ok, 'the record of a failure is whole');
-    if (!isFaultInjected('no-failure-sync')) await this.#stage.seal(item, token, record, true);
+    if (!isFaultInjected('no-failure-sync')) await this.seal(item, token, [], record, true);
     await this.#put('failures', opened.value, record);
     await this.#tables?.failures.sync();
     await this.#directories.sync();
@@ -171,12 +195,19 @@ export class ResultStore implements ResultPort {
     if (hadResult || hadFailure) await this.#directories.sync();
   }
 
-  mayHaveTableLine(wasGrantedBefore: boolean): boolean {
-    this.#tableNames ??= [outputLayout.results, outputLayout.failures]
-      .flatMap((folder) => this.#files.list(folder))
-      .filter((name) => isTableName(name));
-    if (this.#tableNames.some((name) => !isTableName(name, this.#epoch))) return true;
-    return wasGrantedBefore && (this.#tables !== null || this.#tableNames.length > 0);
+  async mayHaveTableLine(wasGrantedBefore: boolean): Promise<boolean> {
+    const names = await (this.#tableNames ??= this.#listTables().catch((error: unknown) => {
+      this.#tableNames = null;
+      throw error;
+    }));
+    if (names.some((name) => !isTableName(name, this.#epoch))) return true;
+    return wasGrantedBefore && (this.#tables !== null || names.length > 0);
+  }
+
+  async #listTables(): Promise<string[]> {
+    const folders = [outputLayout.results, outputLayout.failures];
+    const names = await Promise.all(folders.map((folder) => this.#files.list(folder)));
+    return names.flat().filter((name) => isTableName(name));
   }
 
   async resultFiles(
@@ -185,10 +216,10 @@ export class ResultStore implements ResultPort {
     recordSha256: string,
   ): Promise<OutputFile[] | null> {
     await this.#files.turn();
-    const sealedIn = (stages: StageLayout): Uint8Array | null =>
+    const sealedIn = (stages: StageLayout): Promise<Uint8Array | null> =>
       this.#files.read(stages.sealed(item, token), RESULT_BYTES_MAX);
-    const sealed = sealedIn(this.#stages) ?? sealedIn(new StageLayout(''));
-    for (const record of [sealed, this.#records.read(item)]) {
+    const sealed = (await sealedIn(this.#stages)) ?? (await sealedIn(new StageLayout('')));
+    for (const record of [sealed, await this.#records.read(item)]) {
       if (record === null || contentDigest(record) !== recordSha256) continue;
       const opened = openResult(record);
       if (opened.ok) return opened.value.files;
@@ -223,9 +254,9 @@ export class ResultStore implements ResultPort {
 
   async #readTables(): Promise<Map<string, OutputFile[]>> {
     const found = new Map<string, OutputFile[]>();
-    for (const name of this.#files.list(outputLayout.results)) {
+    for (const name of await this.#files.list(outputLayout.results)) {
       if (!isTableName(name, this.#epoch)) continue;
-      const table = this.#files.read(`${outputLayout.results}/${name}`, TABLE_BYTES_MAX);
+      const table = await this.#files.read(`${outputLayout.results}/${name}`, TABLE_BYTES_MAX);
       for (const line of linesOfTable(table ?? new Uint8Array())) {
         const opened = openResult(line);
         if (opened.ok) found.set(contentDigest(line), opened.value.files);
@@ -235,7 +266,7 @@ export class ResultStore implements ResultPort {
     return found;
   }
 
-  /** Publishes the contents of a sealed stage first, then the record that names them. */
+  /** Publishes a record, after the contents that it names. */
   async #put(
     folder: Folder,
     result: Result,
@@ -246,11 +277,11 @@ export class ResultStore implements ResultPort {
       (folder === 'failures') === (reason !== undefined),
       'a record has a reason exactly if it is of a failure',
     );
-    for (const file of stagedOf(result)) {
-      const known = await this.#stage.hashedOf(item, token).contentOf(file.path);
-      await this.#contents.place(file.path, outputLayout.file(file.sha256), file, known);
+    if (stagedOf(result).length > 0) {
+      for (const file of await this.#stage.unsealedOf(result))
+        await this.#contents.place(file.path, outputLayout.file(file.sha256), file);
+      this.#stage.notePublished(item, token);
     }
-    this.#stage.notePublished(item, token);
     if (this.#tables === null) return this.#records.put(folder, result, record);
     // An earlier run may have written a file for each record.
     await this.#records.removeEarlier(folder, item, token);
@@ -262,12 +293,12 @@ export class ResultStore implements ResultPort {
    * Looks for the result of a missing stage. A stage is removed only after its result, or a later
    * one, is published.
    */
-  #findPublished(
+  async #findPublished(
     item: string,
     token: number,
     recordSha256: string,
-  ): 'published' | 'duplicate' | 'missing' {
-    const visible = this.#records.read(item);
+  ): Promise<'published' | 'duplicate' | 'missing'> {
+    const visible = await this.#records.read(item);
     if (visible === null) return 'missing';
     if (contentDigest(visible) === recordSha256) {
       this.#directories.noteName(outputLayout.result(item));

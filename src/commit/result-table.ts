@@ -76,8 +76,8 @@ export class ResultTable {
 
   async #open(): Promise<AppendOnlyFile> {
     await this.#directories.make(this.#folder);
-    const file = await this.#files.createAppendOnly(this.#folder, (random) =>
-      tableName(this.#epoch, random),
+    const file = await this.#files.createAppendOnly(
+      `${this.#folder}/${tableName(this.#epoch, this.#files.randomName())}`,
     );
     this.#file = file;
     this.#directories.noteName(`${this.#folder}/`);

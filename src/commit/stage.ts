@@ -1,19 +1,21 @@
 /**
- * The private directory of one attempt: its {out} directory, its long output, and a result record that
- * is too large for the ledger.
+ * The private files of one attempt: its {out} directory, its long output, and a result record that is
+ * too large for the ledger.
  *
- * Guarantee: after `seal`, the stage holds exactly the contents that the record names, durably, so that
- * any master can publish them.
+ * Guarantee: `seal` hands on only files whose data is synced and is what the record names. No name in a
+ * stage is durable, except that of a record after `keepRecord`.
  */
-import { invariant } from '../records/assert.ts';
 import { isFlockstepError, storeErrnoOf } from '../records/errors.ts';
 import { isMomentary } from '../records/file-failure.ts';
 import type { SpooledStreams } from '../ports/results.ts';
-import type { FilePath, OutputFiles } from '../ports/output-files.ts';
-import { failedStreamName, parseStageName, StageLayout } from '../records/output-layout.ts';
-import { openResult, stagedOf } from '../records/result.ts';
+import type { ContentFacts, FilePath, OutputFiles } from '../ports/output-files.ts';
+import { Batcher } from '../ports/queues.ts';
+import { failedStreamName, markIn, parseStageName, StageLayout } from '../records/output-layout.ts';
+import { stagedOf, type Result } from '../records/result.ts';
 import { Directories, parentOf } from './directories.ts';
-import { HashedFiles, syncEach } from './hashed-files.ts';
+import { HashedFiles } from './hashed-files.ts';
+import type { StagedAttempt } from './inventory.ts';
+import { OutFolders, type OutFolder } from './out-folders.ts';
 import {
   changedOutput,
   isChangedOutput,
@@ -25,49 +27,100 @@ import {
 /** How often a stage is made while someone removes it or the directories above it. */
 const CREATIONS_MAX = 5;
 
-const CHANGED_FILE_ERRNOS: ReadonlySet<string> = new Set(['EINVAL', 'ENXIO', 'EACCES']);
+const CHANGED_FILE_ERRNOS: ReadonlySet<string> = new Set(['EINVAL', 'ENXIO', 'EACCES', 'ENOENT']);
 
 interface StagedFile {
   readonly path: FilePath;
   readonly sha256: string;
+  readonly bytes: number;
 }
 
 /** What this master knows of a stage, until it discards it. */
 interface KnownStage {
   readonly hashed: HashedFiles;
+  out: string;
+  /** Null unless {out} lies in a folder of this master. */
+  folder: OutFolder | null;
   /** The paths in it that flockstep has made for the command. */
   readonly made: string[];
-  /** Its long output is in `files/`. */
+  /** This master has put its contents into `files/`. */
+  isSealed: boolean;
+  /** A visible record names its long output. */
   isPublished: boolean;
 }
 
 /** Gets the path on this host of a stream, which may be absent, before its stage is removed. */
 export type StreamKeeper = (path: string, name: string) => Promise<void>;
 
+/** What cannot be removed is left to `gc`, unless a repeated call may succeed. */
+const ignoreLasting = (error: unknown): void => {
+  const errno = storeErrnoOf(error);
+  if (errno === '' || isMomentary(errno)) throw error;
+};
+
 export class Stage {
   readonly #files: OutputFiles;
   readonly #directories: Directories;
   readonly #layout: StageLayout;
+  readonly #folders: OutFolders;
   readonly #known = new Map<string, KnownStage>();
+  /** Attempts that end together share one look at their mark. */
+  readonly #markChecks = new Batcher<{ isThere: boolean }>(async (mark, checks) => {
+    const { kind } = await this.#files.hash(mark, 0);
+    for (const check of checks) check.isThere = kind === 'content';
+  });
 
   constructor(files: OutputFiles, layout: StageLayout) {
     this.#layout = layout;
     this.#files = files;
     this.#directories = new Directories(files);
+    this.#folders = new OutFolders(files, this.#directories, layout);
   }
 
-  /** Makes an empty {out} directory and returns its path on this host. */
-  async create(item: string, token: number): Promise<string> {
+  /**
+   * Makes an empty {out} directory and returns its path on this host. With `hasInput` the attempt
+   * needs a directory of its own for `{}`, so {out} and a mark for both lie there.
+   */
+  async create(item: string, token: number, hasInput: boolean): Promise<string> {
+    const known = this.#knownOf(item, token);
     const attempt = this.#layout.attempt(item, token);
-    const out = this.#layout.out(item, token);
-    const mark = this.#layout.mark(item, token);
-    await this.#inShard(attempt, async () => {
-      await this.#files.makeEmptyDirectory(attempt);
-      await this.#files.touch(mark);
-      await this.#files.makeDirectory(out);
-    });
-    this.#knownOf(item, token).made.push(mark, out);
-    return this.#files.hostPath(out);
+    if (hasInput) {
+      await this.#inShard(attempt, async () => {
+        await this.#files.makeEmptyDirectory(attempt);
+        await this.#files.touch(markIn(attempt));
+        await this.#files.makeDirectory(known.out);
+      });
+      known.made.push(markIn(attempt));
+    } else await this.#repeatIfRemoved(() => this.#makeInFolder(known, item, token));
+    known.made.push(known.out);
+    return this.#files.hostPath(known.out);
+  }
+
+  async #makeInFolder(known: KnownStage, item: string, token: number): Promise<void> {
+    const name = this.#layout.name(item, token);
+    // A command may have made the folder again after its removal, with its own {out}.
+    const isMarked = async ({ made, path }: OutFolder): Promise<boolean> => {
+      await made;
+      return this.#files.exists(markIn(path));
+    };
+    let folder = (known.folder ??= this.#folders.enter(name));
+    const abandon = async (): Promise<void> => {
+      known.folder = null;
+      this.#folders.close(folder);
+      await this.#folders.leave(folder, name).catch(ignoreLasting);
+    };
+    try {
+      if (!(await isMarked(folder))) {
+        await abandon();
+        folder = known.folder = this.#folders.enter(name);
+        await folder.made;
+      }
+      known.out = `${folder.path}/${name}`;
+      await this.#files.makeEmptyDirectory(known.out);
+    } catch (error) {
+      await abandon();
+      throw error;
+    }
   }
 
   input(item: string, token: number): string {
@@ -81,20 +134,33 @@ export class Stage {
     for (const name of names) made.push(`${this.#layout.attempt(item, token)}/${name}`);
   }
 
-  hashedOf(item: string, token: number): HashedFiles {
-    return this.#knownOf(item, token).hashed;
+  partsOf(item: string, token: number): Pick<StagedAttempt, 'out' | 'hashed' | 'makeLinks'> {
+    const { out, hashed } = this.#knownOf(item, token);
+    const links = this.#layout.links(item, token);
+    let making: Promise<void> | undefined;
+    const makeLinks = async (): Promise<string> => {
+      await (making ??= this.#inAttempt(item, token, () => this.#files.makeDirectory(links)));
+      return links;
+    };
+    return { out, hashed, makeLinks };
   }
 
   notePublished(item: string, token: number): void {
-    const known = this.#known.get(this.#layout.attempt(item, token));
-    if (known !== undefined) known.isPublished = true;
+    this.#knownOf(item, token).isPublished = true;
+  }
+
+  noteDepartures(): void {
+    this.#folders.forgetListing();
   }
 
   #knownOf(item: string, token: number): KnownStage {
     const attempt = this.#layout.attempt(item, token);
     const known = this.#known.get(attempt) ?? {
       hashed: new HashedFiles(this.#files),
+      out: this.#layout.out(item, token),
+      folder: null,
       made: [],
+      isSealed: false,
       isPublished: false,
     };
     this.#known.set(attempt, known);
@@ -106,14 +172,15 @@ export class Stage {
    * FUSE may change. The mark lies beside {out}, because a command may replace {out} itself.
    */
   async isIntact(item: string, token: number): Promise<boolean> {
-    return (await this.#files.hash(this.#layout.mark(item, token), 0)).kind === 'content';
+    const check = { isThere: false };
+    await this.#markChecks.add(markIn(parentOf(this.#knownOf(item, token).out)), check);
+    return check.isThere;
   }
 
-  /** Runs `step` when the parent of `attempt` exists, which a user or `gc` may have removed. */
-  async #inShard(attempt: string, step: () => Promise<void>): Promise<void> {
+  /** A user or `gc` may have removed the directories that `step` needs. */
+  async #repeatIfRemoved(step: () => Promise<void>): Promise<void> {
     for (let creations = 1; ; creations++)
       try {
-        await this.#directories.make(parentOf(attempt));
         return await step();
       } catch (error) {
         if (storeErrnoOf(error) !== 'ENOENT' || creations === CREATIONS_MAX) throw error;
@@ -121,55 +188,60 @@ export class Stage {
       }
   }
 
+  /** Runs `step` when the parent of `attempt` exists. */
+  #inShard(attempt: string, step: () => Promise<void>): Promise<void> {
+    return this.#repeatIfRemoved(async () => {
+      await this.#directories.make(parentOf(attempt));
+      await step();
+    });
+  }
+
+  /** Runs `step` when the attempt has its directory. */
+  #inAttempt(item: string, token: number, step: () => Promise<void>): Promise<void> {
+    const attempt = this.#layout.attempt(item, token);
+    return this.#inShard(attempt, async () => {
+      await this.#files.makeDirectory(attempt);
+      await step();
+    });
+  }
+
   /** Renames the stage of an attempt, if it has a name without an epoch. */
   async upgrade(item: string, token: number): Promise<void> {
     const old = new StageLayout('').attempt(item, token);
     const attempt = this.#layout.attempt(item, token);
     const folder = parentOf(attempt);
-    const listed = new Set(this.#files.list(folder).map((name) => `${folder}/${name}`));
+    const listed = new Set((await this.#files.list(folder)).map((name) => `${folder}/${name}`));
     if (listed.has(old) && !listed.has(attempt)) await this.#files.move(old, attempt);
   }
 
   async spooled(item: string, token: number): Promise<SpooledStreams> {
     const digestOf = async (stream: 'stdout' | 'stderr'): Promise<SpooledStreams['stdout']> => {
-      const found = await this.hashedOf(item, token).hash(this.#layout.stream(item, token, stream));
+      const found = await this.#knownOf(item, token).hashed.hash(
+        this.#layout.stream(item, token, stream),
+      );
       return found.kind === 'content' ? { sha256: found.sha256, bytes: found.bytes } : null;
     };
     return { stdout: await digestOf('stdout'), stderr: await digestOf('stderr') };
   }
 
-  /** With `isInline` the ledger stores the record, which then needs no file here. */
-  async seal(item: string, token: number, record: Uint8Array, isInline: boolean): Promise<void> {
-    const opened = openResult(record);
-    invariant(
-      opened.ok && opened.value.item === item && opened.value.token === token,
-      'a stage is sealed with a record of its own attempt',
-    );
-    const attempt = this.#layout.attempt(item, token);
-    const staged = stagedOf(opened.value);
-    if (isInline && staged.length === 0) return;
-    // A worker that spools long output makes these directories too, but syncs none of them.
-    await this.#inShard(attempt, async () => {
-      await this.#syncContents(staged, this.hashedOf(item, token));
-      await this.#noteNames(staged, attempt);
-      if (isInline) return;
-      const sealed = this.#layout.sealed(item, token);
-      await this.#files.makeDirectory(attempt);
-      await this.#files.replace(await this.#files.writeTemporary(attempt, record), sealed);
-      this.#directories.noteName(sealed);
-    });
-    this.#directories.noteName(attempt);
-    await this.#directories.sync();
-  }
-
-  async #syncContents(staged: readonly StagedFile[], hashed: HashedFiles): Promise<void> {
+  /** Syncs and checks the contents that a result names, and gives each to `store`. */
+  async seal(
+    result: Result,
+    store: (file: StagedFile, known: ContentFacts | null) => Promise<void>,
+  ): Promise<void> {
+    const known = this.#knownOf(result.item, result.token);
+    const { hashed } = known;
+    const staged = stagedOf(result, known.out);
     try {
       await this.#syncFiles(
         staged.map(({ path }) => path),
         hashed,
       );
+      // Checked after the sync, so that the durable bytes are the ones that the record names.
+      await this.#verify(staged, hashed);
+      for (const file of staged) await store(file, await hashed.contentOf(file.path));
     } catch (error) {
-      // A file that has become a pipe, a socket or forbidden cannot be synced either.
+      // A file that is gone, forbidden, a pipe or a socket cannot be synced or linked either.
       const errno = lostOutputErrno(error) ?? storeErrnoOf(error);
       if (CHANGED_FILE_ERRNOS.has(errno))
         await this.#verify(staged, hashed).catch((second: unknown) => {
@@ -177,8 +249,26 @@ export class Stage {
         });
       throw error;
     }
-    // Checked after the sync, so that the durable bytes are the ones that the record names.
-    await this.#verify(staged, hashed);
+    known.isSealed = true;
+  }
+
+  /** The contents of a result that another master has sealed, with the paths that they had in its stage. */
+  async unsealedOf(result: Result): Promise<StagedFile[]> {
+    if (this.#knownOf(result.item, result.token).isSealed) return [];
+    const found = await this.#folders.find(result.item);
+    return stagedOf(result, found.find(({ token }) => token === result.token)?.path);
+  }
+
+  /** Durably stages a record that the ledger does not hold. */
+  async keepRecord(item: string, token: number, record: Uint8Array): Promise<void> {
+    const attempt = this.#layout.attempt(item, token);
+    const sealed = this.#layout.sealed(item, token);
+    await this.#inAttempt(item, token, async () => {
+      await this.#files.replace(await this.#files.writeTemporary(attempt, record), sealed);
+    });
+    this.#directories.noteName(sealed);
+    this.#directories.noteName(attempt);
+    await this.#directories.sync();
   }
 
   async #verify(staged: readonly StagedFile[], hashed: HashedFiles): Promise<void> {
@@ -187,25 +277,6 @@ export class Stage {
       if (found.kind !== 'content' || found.sha256 !== sha256)
         throw changedOutput(this.#files.hostPath(String(path)));
     }
-  }
-
-  /**
-   * Prepares the next sync of `#directories` to make the staged names durable. The command's own
-   * directories are synced here, because they may be many and all workers wait for that sync.
-   */
-  async #noteNames(staged: readonly { path: FilePath }[], attempt: string): Promise<void> {
-    // Latin-1 keeps every byte of a name.
-    const inner = new Set<string>();
-    for (const { path } of staged) {
-      let name = Buffer.from(path).toString('latin1');
-      for (; parentOf(name) !== attempt; name = parentOf(name))
-        if (parentOf(parentOf(name)) === attempt) this.#directories.noteName(name);
-        else inner.add(parentOf(name));
-      this.#directories.noteName(name);
-    }
-    const paths = [...inner].map((name) => Buffer.from(name, 'latin1'));
-    const errors = await syncEach(paths, (path) => this.#files.syncDirectory(path));
-    if (errors.length > 0) throw errors[0];
   }
 
   /**
@@ -229,23 +300,29 @@ export class Stage {
    */
   async discard(item: string, token: number, keep?: StreamKeeper): Promise<void> {
     const attempt = this.#layout.attempt(item, token);
-    const { made, hashed, isPublished } = this.#knownOf(item, token);
-    const isOnlyStage = token === 1 && made.length > 0;
-    for (const stage of isOnlyStage ? [attempt] : this.#stagesUpTo(item, token))
-      try {
-        if (keep !== undefined && !(stage === attempt && isPublished))
-          await this.#keepStreams(stage, keep);
-        await this.#files.removeTree(stage, stage === attempt ? [...made, ...hashed.paths] : []);
-      } catch (error) {
-        const errno = storeErrnoOf(error);
-        if (errno === '' || isMomentary(errno)) throw error;
-      }
+    const { out, folder, made, hashed, isPublished } = this.#knownOf(item, token);
+    const expected = [...made, ...hashed.paths];
+    const remove = async (stage: string): Promise<void> => {
+      if (keep !== undefined && !(stage === attempt && isPublished))
+        await this.#keepStreams(stage, keep);
+      await this.#files.removeTree(stage, stage === attempt ? expected : []);
+    };
+    if (folder !== null) {
+      await this.#files.removeTree(out, expected).catch(ignoreLasting);
+      await this.#folders.leave(folder, this.#layout.name(item, token)).catch(ignoreLasting);
+    }
+    if (token > 1 || made.length === 0) {
+      for (const stage of await this.#stagesUpTo(item, token))
+        await remove(stage).catch(ignoreLasting);
+      for (const found of await this.#folders.find(item))
+        if (found.token <= token) await this.#folders.removeFound(found).catch(ignoreLasting);
+    } else if (await this.#files.isDirectory(attempt)) await remove(attempt).catch(ignoreLasting);
     this.#known.delete(attempt);
   }
 
   async #keepStreams(stage: string, keep: StreamKeeper): Promise<void> {
     const name = parseStageName(stage.slice(parentOf(stage).length + 1));
-    if (name === null || !this.#files.isDirectory(stage)) return;
+    if (name === null || !(await this.#files.isDirectory(stage))) return;
     for (const stream of ['stdout', 'stderr'] as const)
       await keep(
         this.#files.hostPath(`${stage}/${stream}`),
@@ -253,9 +330,9 @@ export class Stage {
       );
   }
 
-  #stagesUpTo(item: string, token: number): string[] {
+  async #stagesUpTo(item: string, token: number): Promise<string[]> {
     const shard = parentOf(this.#layout.attempt(item, token));
-    return this.#files.list(shard).flatMap((name) => {
+    return (await this.#files.list(shard)).flatMap((name) => {
       const other = name.startsWith(item) ? parseStageName(name) : null;
       if (other === null || other.token > token) return [];
       return other.owner === this.#layout.owner || other.owner === '' ? [`${shard}/${name}`] : [];

@@ -42,7 +42,7 @@ export class StoredResultFiles implements StoredResults {
   ): Promise<Result | null> {
     return this.#find(path, async () => {
       await this.#files.turn();
-      const bytes = this.#files.read(path, RESULT_BYTES_MAX);
+      const bytes = await this.#files.read(path, RESULT_BYTES_MAX);
       if (bytes === null) return null;
       const opened = openResult(bytes);
       return opened.ok && isWanted(opened.value, bytes) ? opened.value : null;
@@ -55,7 +55,7 @@ export class StoredResultFiles implements StoredResults {
     if (found !== null) return found;
     const names = path.split('/');
     for (const [depth, name] of names.entries())
-      if (!this.#files.list(names.slice(0, depth).join('/')).includes(name)) return null;
+      if (!(await this.#files.list(names.slice(0, depth).join('/'))).includes(name)) return null;
     return read();
   }
 }

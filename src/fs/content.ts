@@ -12,7 +12,7 @@ import { errnoOf, storeError } from '../records/errors.ts';
 import type { ContentFacts, ContentRefusal } from '../ports/output-files.ts';
 import { contentDigest } from '../records/content.ts';
 import { OWN_NAME_TIMEOUT_MS } from '../records/limits.ts';
-import { createOwnFile, fsyncDescriptor, unlinkQuietly } from './durable.ts';
+import { createOwnFileWith, fsyncDescriptor, unlinkQuietly } from './durable.ts';
 import { callsFor, pooledCalls, type FileCalls } from './file-calls.ts';
 import { directoryOf } from './file-names.ts';
 import { fileStatusOf, type FileStatus } from './file-stamp.ts';
@@ -216,7 +216,11 @@ const copyFrom = async (
   target: string,
   options: ContentOptions,
 ): Promise<ContentFacts | ContentRefusal> => {
-  const writer = createOwnFile(target, constants.O_WRONLY | constants.O_NOFOLLOW);
+  const writer = await createOwnFileWith(
+    callsFor(target),
+    target,
+    constants.O_WRONLY | constants.O_NOFOLLOW,
+  );
   let facts: ContentFacts | ContentRefusal;
   try {
     facts = await readThrough(reader, options, (bytes) =>
@@ -241,21 +245,6 @@ const copyFrom = async (
   }
   if (facts.kind !== 'content') await unlinkQuietly(target);
   return facts;
-};
-
-/** Syncs the data of a file that another process wrote. Does not follow a symbolic link. */
-export const fsyncFile = async (path: string | Buffer): Promise<void> => {
-  let file: OpenFile;
-  try {
-    file = await openFile(path, { maxBytes: 0 });
-  } catch (error) {
-    throw storeError('open', String(path), error);
-  }
-  try {
-    await fsyncDescriptor(file.descriptor, String(path));
-  } finally {
-    await closeFile(file);
-  }
 };
 
 const POLL_MS_MAX = 100;

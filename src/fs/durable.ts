@@ -8,11 +8,9 @@
  */
 import { randomBytes } from 'node:crypto';
 import {
-  closeSync,
   constants,
   fstatSync,
   lstatSync,
-  mkdirSync,
   rmdirSync,
   rmSync,
   statSync,
@@ -25,9 +23,18 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { rename, unlink } from 'node:fs/promises';
 import { FlockstepError, errnoOf, storeError } from '../records/errors.ts';
 import { isFaultInjected } from '../records/fault-points.ts';
+import { blockingCalls, callsFor, type FileCalls } from './file-calls.ts';
 import { pathBelow } from './file-names.ts';
 import { isSameFile } from './file-stamp.ts';
-import { closeQuietly, notRegular, openError, openFresh, isGone } from './read.ts';
+import {
+  closeQuietly,
+  closeWith,
+  notRegular,
+  openError,
+  openFresh,
+  openWith,
+  isGone,
+} from './read.ts';
 import { closeAsync, fsyncAsync } from './descriptors.ts';
 
 const DIRECTORY_FLAGS = constants.O_RDONLY | constants.O_DIRECTORY;
@@ -50,13 +57,14 @@ const syncFailed = new Set<string>();
  */
 export const fsyncDirectory = async (directory: string | Buffer): Promise<void> => {
   const path = String(directory);
+  const calls = callsFor(directory);
   try {
-    const descriptor = openFresh(directory, DIRECTORY_FLAGS);
+    const descriptor = await openWith(calls, directory, DIRECTORY_FLAGS);
     try {
       if (syncFailed.has(path)) {
         const marker = pathBelow(directory, `.${randomBytes(16).toString('hex')}`);
-        closeSync(openFresh(marker, CREATE_FLAGS, FILE_MODE));
-        unlinkSync(marker);
+        await calls.close(await openWith(calls, marker, CREATE_FLAGS, FILE_MODE));
+        await calls.unlink(marker);
         syncFailed.delete(path);
       }
       await fsyncAsync(descriptor).catch((error: unknown) => {
@@ -64,7 +72,7 @@ export const fsyncDirectory = async (directory: string | Buffer): Promise<void> 
         throw error;
       });
     } finally {
-      closeSync(descriptor);
+      await calls.close(descriptor);
     }
   } catch (error) {
     throw storeError('sync directory', path, error);
@@ -93,12 +101,12 @@ export const unlinkQuietlySync = (path: string): void => {
 };
 
 /**
- * Removes a small file synchronously. An absent file is no error, because our own removal may have
- * succeeded with a lost reply.
+ * Removes a small file, by default synchronously. An absent file is no error, because our own removal
+ * may have succeeded with a lost reply.
  */
-export const unlinkIfPresent = async (path: string): Promise<void> => {
+export const unlinkIfPresent = async (path: string, calls = blockingCalls): Promise<void> => {
   try {
-    unlinkSync(path);
+    await calls.unlink(path);
   } catch (error) {
     if (!isGone(error)) throw storeError('remove', path, error);
   }
@@ -129,8 +137,19 @@ export const writeAllAt = (
     );
 };
 
+/** Like `writeAllAt` at the file's offset, by the given calls. */
+export const writeAllWith = async (
+  calls: FileCalls,
+  descriptor: number,
+  bytes: Uint8Array,
+): Promise<void> => {
+  for (let written = 0; written < bytes.length;)
+    written += await calls.write(descriptor, bytes.subarray(written));
+};
+
 /** Writes a new file, syncs it if `durable`, and closes it. Removes the file if any step fails. */
 const fillAndClose = async (
+  calls: FileCalls,
   descriptor: number,
   path: string,
   bytes: Uint8Array,
@@ -139,15 +158,15 @@ const fillAndClose = async (
   let open = true;
   let stays = false;
   try {
-    writeAllAt(descriptor, bytes, null);
+    await writeAllWith(calls, descriptor, bytes);
     stays = staysIfWhole;
     if (durable && !isFaultInjected('no-data-sync')) await fsyncAsync(descriptor);
     open = false;
-    // After a sync there is nothing left to flush, so a synchronous close cannot stall.
-    if (durable || bytes.length <= QUICK_BYTES_MAX) closeSync(descriptor);
+    // After a sync the close has nothing left to flush.
+    if (durable || bytes.length <= QUICK_BYTES_MAX) await calls.close(descriptor);
     else await closeAsync(descriptor);
   } catch (error) {
-    if (open) closeQuietly(descriptor);
+    if (open) await closeWith(calls, descriptor);
     if (!stays) await unlinkQuietly(path);
     throw storeError('write', path, error);
   }
@@ -161,18 +180,28 @@ export const createOwnFile = (path: string, flags: number): number => {
   try {
     return openFresh(path, flags | constants.O_CREAT | constants.O_EXCL, FILE_MODE);
   } catch (error) {
-    if (errnoOf(error) !== 'EEXIST') throw openError('create', path, error);
-    let descriptor: number;
-    try {
-      descriptor = openFresh(path, flags);
-    } catch (second) {
-      throw openError('create', path, second);
-    }
-    const status = fstatSync(descriptor);
-    if (status.isFile() && status.size === 0 && status.nlink === 1) return descriptor;
-    closeQuietly(descriptor);
-    throw status.isFile() ? storeError('create', path, error) : notRegular(path);
+    return reopenOwnFile(path, flags, error);
   }
+};
+
+/** Like `createOwnFile`, by the given calls. Only the rare recovery from a lost reply blocks. */
+export const createOwnFileWith = (calls: FileCalls, path: string, flags: number): Promise<number> =>
+  openWith(calls, path, flags | constants.O_CREAT | constants.O_EXCL, FILE_MODE).catch(
+    (error: unknown) => reopenOwnFile(path, flags, error),
+  );
+
+const reopenOwnFile = (path: string, flags: number, error: unknown): number => {
+  if (errnoOf(error) !== 'EEXIST') throw openError('create', path, error);
+  let descriptor: number;
+  try {
+    descriptor = openFresh(path, flags);
+  } catch (second) {
+    throw openError('create', path, second);
+  }
+  const status = fstatSync(descriptor);
+  if (status.isFile() && status.size === 0 && status.nlink === 1) return descriptor;
+  closeQuietly(descriptor);
+  throw status.isFile() ? storeError('create', path, error) : notRegular(path);
 };
 
 export interface NewFileOptions {
@@ -192,15 +221,17 @@ export const writeNewFile = async (
   bytes: Uint8Array,
   options: NewFileOptions,
 ): Promise<void> => {
+  // The writer of an unsynced file has peers waiting, and that of a synced one waits for the pool anyway.
+  const calls = options.durable ? callsFor(path) : blockingCalls;
   let descriptor: number;
-  if (options.isOwn === true) descriptor = createOwnFile(path, WRITE_FLAGS);
+  if (options.isOwn === true) descriptor = await createOwnFileWith(calls, path, WRITE_FLAGS);
   else
     try {
-      descriptor = openFresh(path, CREATE_FLAGS, FILE_MODE);
+      descriptor = await openWith(calls, path, CREATE_FLAGS, FILE_MODE);
     } catch (error) {
       throw openError('create', path, error);
     }
-  await fillAndClose(descriptor, path, bytes, options);
+  await fillAndClose(calls, descriptor, path, bytes, options);
 };
 
 const statusOrNull = (path: string | Buffer): BigIntStats | null => {
@@ -211,6 +242,13 @@ const statusOrNull = (path: string | Buffer): BigIntStats | null => {
   }
 };
 
+const lookAt = (path: string | Buffer): Promise<BigIntStats | null> =>
+  callsFor(path)
+    .lstat(path)
+    .catch((error: unknown) => {
+      throw storeError('look at', String(path), error);
+    });
+
 const notDirectory = (path: string, isLink: boolean): FlockstepError =>
   new FlockstepError(
     'E_DIRECTORY',
@@ -220,13 +258,14 @@ const notDirectory = (path: string, isLink: boolean): FlockstepError =>
     { details: { path } },
   );
 
-/** True when `path` is a directory, false when absent; throws E_DIRECTORY for anything else. */
-export const isDirectoryAt = (path: string): boolean => {
-  const status = statusOrNull(path);
+const isDirectory = (path: string, status: BigIntStats | null): boolean => {
   if (status === null) return false;
   if (!status.isDirectory()) throw notDirectory(path, status.isSymbolicLink());
   return true;
 };
+
+/** True when `path` is a directory, false when absent; throws E_DIRECTORY for anything else. */
+export const isDirectoryAt = (path: string): boolean => isDirectory(path, statusOrNull(path));
 
 /**
  * When two GlusterFS clients create the same directory at once, each may for a while get EEXIST
@@ -248,12 +287,12 @@ const isMkdirRace = (error: unknown, path: string): boolean => {
  */
 export const makeDirectoryOnce = async (path: string): Promise<void> => {
   const untilMs = performance.now() + MKDIR_RACE_MS;
-  while (!isDirectoryAt(path))
+  while (!isDirectory(path, await lookAt(path)))
     try {
-      mkdirSync(path, DIRECTORY_MODE);
+      await callsFor(path).mkdir(path, DIRECTORY_MODE);
       return;
     } catch (error) {
-      if (isDirectoryAt(path)) return;
+      if (isDirectory(path, await lookAt(path))) return;
       if (performance.now() >= untilMs || !isMkdirRace(error, path))
         throw storeError('make directory', path, error);
       await sleep(MKDIR_RETRY_MS);
@@ -304,13 +343,12 @@ const BUSY_DELAYS_MS = [10, 20, 40, 80];
  * names open. After an error it checks the target's inode, because the reply may have been lost.
  */
 const renameWithRetry = async (source: string | Buffer, target: string | Buffer): Promise<void> => {
-  const ours = statusOrNull(source);
-  const isDone = (): boolean => ours !== null && isSameFile(ours, statusOrNull(target));
+  const ours = await lookAt(source);
   for (const delayMs of [...BUSY_DELAYS_MS, null]) {
     try {
       return await rename(source, target);
     } catch (error) {
-      if (isDone()) return;
+      if (ours !== null && isSameFile(ours, await lookAt(target))) return;
       if (delayMs === null || !BUSY_ERRNOS.has(errnoOf(error) ?? '')) throw error;
       await sleep(delayMs);
     }

@@ -1,16 +1,8 @@
 /** Implements ports/output-files.ts on real files. */
 import { randomBytes } from 'node:crypto';
-import {
-  closeSync,
-  constants,
-  existsSync,
-  link,
-  lstatSync,
-  mkdirSync,
-  readlinkSync,
-  type BigIntStats,
-} from 'node:fs';
+import { constants, link, type BigIntStats } from 'node:fs';
 import { promisify } from 'node:util';
+import { contentDigest } from '../records/content.ts';
 import { errnoOf, storeError, storeErrnoOf } from '../records/errors.ts';
 import { isOfFileSystem } from '../records/file-failure.ts';
 import type {
@@ -22,11 +14,11 @@ import type {
   OutputFiles,
   TreeEntry,
 } from '../ports/output-files.ts';
-import { copyFileDurable, fsyncFile, hashKnownFile } from './content.ts';
+import { copyFileDurable, hashKnownFile } from './content.ts';
 import {
   DIRECTORY_MODE,
   FILE_MODE,
-  createOwnFile,
+  createOwnFileWith,
   fsyncDescriptor,
   fsyncDirectory,
   makeDirectoryOnce,
@@ -34,15 +26,15 @@ import {
   renameOver,
   unlinkIfPresent,
   unlinkQuietly,
-  writeAllAt,
+  writeAllWith,
   writeNewFile,
 } from './durable.ts';
-import { noteJobDirectory } from './file-calls.ts';
+import { callsFor, noteJobDirectory, type FileCalls } from './file-calls.ts';
 import { pathBelow } from './file-names.ts';
 import { modifiedUsOf, versionKey } from './file-stamp.ts';
 import { yieldIfDue, yieldToEventLoop } from './listing.ts';
 import { LINK_REFUSED } from './publish.ts';
-import { closeQuietly, readRegularFile, listNames } from './read.ts';
+import { closeWith, isAbsent, openWith, READ_FLAGS, readWholeFile } from './read.ts';
 import { makeAccessible, removeGradually } from './remove-gradually.ts';
 import { limitTo, withSyncSlot } from './sync-slots.ts';
 import { walkTree, type WalkEntry } from './walk.ts';
@@ -55,6 +47,11 @@ const withDescriptor = limitTo(256);
 
 /** A copy takes a sync slot only for its sync, so that a large one holds up no other result. */
 const withCopySlot = limitTo(16);
+
+const WRITE_FLAGS = constants.O_WRONLY | constants.O_NOFOLLOW;
+
+/** Up to this size, a file is read while it is open for its sync, which holds a slot meanwhile. */
+const READ_AT_SYNC_BYTES_MAX = 64 * 1024;
 
 const temporaryIn = (directory: string): string =>
   `${directory}/.${randomBytes(16).toString('hex')}`;
@@ -73,9 +70,9 @@ const checkFileSystem = (operation: string, path: FilePath, found: object): void
 };
 
 /** Null if the name is absent, or a directory above it may not be searched. */
-const statusOf = (path: FilePath): BigIntStats | null => {
+const statusOf = async (path: FilePath): Promise<BigIntStats | null> => {
   try {
-    return lstatSync(path, { bigint: true, throwIfNoEntry: false }) ?? null;
+    return await callsFor(path).lstat(path);
   } catch (error) {
     if (isOfFileSystem(errnoOf(error) ?? '')) throw storeError('look at', String(path), error);
     return null;
@@ -87,27 +84,56 @@ const attributesOf = (status: BigIntStats): Attributes => ({
   modifiedUs: modifiedUsOf(status),
 });
 
+type OnRead = Parameters<OutputFiles['syncFile']>[1];
+
+/** Reports nothing unless one read gets all of a small regular file. `hash` decides the other cases. */
+const readIfSmall = async (calls: FileCalls, descriptor: number, onRead: OnRead): Promise<void> => {
+  if (onRead === undefined) return;
+  const status = await calls.fstat(descriptor);
+  if (!status.isFile() || status.size > READ_AT_SYNC_BYTES_MAX) return;
+  const buffer = Buffer.allocUnsafe(Number(status.size) + 1);
+  const bytes = await calls.read(descriptor, buffer, 0);
+  if (bytes !== Number(status.size)) return;
+  const sha256 = contentDigest(buffer.subarray(0, bytes));
+  onRead({ kind: 'content', sha256, bytes, links: Number(status.nlink) }, attributesOf(status));
+};
+
+/** Syncs the data of a file that another process wrote. */
+const syncAndRead = async (path: FilePath, onRead: OnRead): Promise<void> => {
+  const calls = callsFor(path);
+  const descriptor = await openWith(calls, path, READ_FLAGS).catch((error: unknown) => {
+    throw storeError('open', String(path), error);
+  });
+  try {
+    await fsyncDescriptor(descriptor, String(path));
+    await readIfSmall(calls, descriptor, onRead).catch(() => undefined);
+  } finally {
+    await closeWith(calls, descriptor);
+  }
+};
+
 /**
  * Syncs through the descriptor that wrote the file, because only that one is sure to report every
  * write error. Only the sync waits for a slot: if all files of a batch are written first, their
  * syncs take less than half the processor time.
  */
 const createSynced = async (path: string, bytes: Uint8Array): Promise<void> => {
+  const calls = callsFor(path);
   const descriptor = await openAsync(path, 'wx', FILE_MODE);
   try {
-    writeAllAt(descriptor, bytes, null);
+    await writeAllWith(calls, descriptor, bytes);
     await withSyncSlot(() => fsyncDescriptor(descriptor, path));
   } catch (error) {
-    closeQuietly(descriptor);
+    await closeWith(calls, descriptor);
     throw error;
   }
-  closeSync(descriptor);
+  await calls.close(descriptor);
 };
 
 /** Removes the remains of a failed write, unless another process has put a complete file there. */
 const removePartial = async (path: string, bytes: Uint8Array): Promise<void> => {
   try {
-    const part = readRegularFile(path, bytes.length - 1);
+    const part = await readWholeFile(path, bytes.length - 1);
     if (part !== null && Buffer.compare(part, bytes.subarray(0, part.length)) === 0)
       await unlinkQuietly(path);
   } catch {
@@ -116,9 +142,9 @@ const removePartial = async (path: string, bytes: Uint8Array): Promise<void> => 
 };
 
 /** Most directories are new, and asking first would cost a request. The caller handles all other cases. */
-const makesNewDirectory = (path: string): boolean => {
+const makesNewDirectory = async (path: string): Promise<boolean> => {
   try {
-    mkdirSync(path, DIRECTORY_MODE);
+    await callsFor(path).mkdir(path, DIRECTORY_MODE);
     return true;
   } catch {
     return false;
@@ -133,6 +159,10 @@ export class RealOutputFiles implements OutputFiles {
     noteJobDirectory(root);
   }
 
+  get #calls(): FileCalls {
+    return callsFor(this.#root);
+  }
+
   hostPath(path: string): string {
     return path === '' ? this.#root : `${this.#root}/${path}`;
   }
@@ -145,16 +175,23 @@ export class RealOutputFiles implements OutputFiles {
     return yieldToEventLoop();
   }
 
-  exists(path: string): boolean {
-    return existsSync(this.hostPath(path));
+  randomName(): string {
+    return randomBytes(8).toString('hex');
   }
 
-  isDirectory(path: string): boolean {
-    return statusOf(this.hostPath(path))?.isDirectory() === true;
+  async exists(path: string): Promise<boolean> {
+    return (await this.#calls.stat(this.hostPath(path)).catch(() => null)) !== null;
   }
 
-  list(path: string): string[] {
-    return listNames(this.hostPath(path)) ?? [];
+  async isDirectory(path: string): Promise<boolean> {
+    return (await statusOf(this.hostPath(path)))?.isDirectory() === true;
+  }
+
+  list(path: string): Promise<string[]> {
+    return this.#calls.readdir(this.hostPath(path)).catch((error: unknown) => {
+      if (isAbsent(error)) return [];
+      throw storeError('list', this.hostPath(path), error);
+    });
   }
 
   async walk(
@@ -164,10 +201,9 @@ export class RealOutputFiles implements OutputFiles {
   ): Promise<TreeEntry[] | null> {
     const root = this.hostPath(path);
     const start = Buffer.byteLength(`${root}/`);
+    const entered: { readonly folder: FilePath; readonly name: string }[] = [];
     const enter = (folder: FilePath, _: unknown, name: string): boolean => {
-      const status = onDirectory && statusOf(folder);
-      const exact = typeof folder === 'string' ? {} : { nameBytes: folder.subarray(start) };
-      if (status) onDirectory({ name, ...exact }, attributesOf(status));
+      entered.push({ folder, name });
       return true;
     };
     const entries = await walkTree(root, { entriesMax, tolerant: true, enter }).catch(
@@ -178,18 +214,24 @@ export class RealOutputFiles implements OutputFiles {
       },
     );
     for (const entry of entries ?? []) checkFileSystem('list', `${root}/${entry.name}`, entry);
+    for (const { folder, name } of onDirectory === undefined || entries === null ? [] : entered) {
+      await yieldIfDue();
+      const status = await statusOf(folder);
+      const exact = typeof folder === 'string' ? {} : { nameBytes: folder.subarray(start) };
+      if (status !== null) onDirectory?.({ name, ...exact }, attributesOf(status));
+    }
     const withBytes = (entry: WalkEntry): TreeEntry =>
       entry.path === undefined ? entry : { ...entry, nameBytes: entry.path.subarray(start) };
     return entries?.map(withBytes) ?? null;
   }
 
-  read(path: string, maxBytes: number): Uint8Array | null {
-    return readRegularFile(this.hostPath(path), maxBytes);
+  read(path: string, maxBytes: number): Promise<Uint8Array | null> {
+    return readWholeFile(this.hostPath(path), maxBytes);
   }
 
-  readLink(path: FilePath): Uint8Array | null {
+  async readLink(path: FilePath): Promise<Uint8Array | null> {
     try {
-      return readlinkSync(this.#exactPath(path), 'buffer');
+      return await this.#calls.readlink(this.#exactPath(path));
     } catch (error) {
       if (!isOfFileSystem(errnoOf(error) ?? '')) return null;
       throw storeError('read link', this.hostPath(String(path)), error);
@@ -198,7 +240,7 @@ export class RealOutputFiles implements OutputFiles {
 
   async versionOf(path: FilePath): Promise<string | null> {
     await yieldIfDue();
-    const status = statusOf(this.#exactPath(path));
+    const status = await statusOf(this.#exactPath(path));
     return status === null ? null : versionKey(status);
   }
 
@@ -217,18 +259,20 @@ export class RealOutputFiles implements OutputFiles {
   }
 
   async makeDirectory(path: string): Promise<void> {
-    if (!makesNewDirectory(this.hostPath(path))) await makeDirectoryOnce(this.hostPath(path));
+    if (!(await makesNewDirectory(this.hostPath(path))))
+      await makeDirectoryOnce(this.hostPath(path));
   }
 
   async makeEmptyDirectory(path: string): Promise<void> {
     await yieldIfDue();
-    if (makesNewDirectory(this.hostPath(path))) return;
+    if (await makesNewDirectory(this.hostPath(path))) return;
     await this.removeTree(path);
     await makeDirectoryOnce(this.hostPath(path));
   }
 
   async touch(path: string): Promise<void> {
-    closeQuietly(createOwnFile(this.hostPath(path), constants.O_WRONLY | constants.O_NOFOLLOW));
+    const calls = this.#calls;
+    await closeWith(calls, await createOwnFileWith(calls, this.hostPath(path), WRITE_FLAGS));
   }
 
   async create(path: string, bytes: Uint8Array): Promise<boolean> {
@@ -265,22 +309,19 @@ export class RealOutputFiles implements OutputFiles {
     return null;
   }
 
-  async createAppendOnly(
-    directory: string,
-    nameOf: (random: string) => string,
-  ): Promise<AppendOnlyFile> {
-    const path = this.hostPath(`${directory}/${nameOf(randomBytes(8).toString('hex'))}`);
-    const descriptor = createOwnFile(path, constants.O_WRONLY | constants.O_NOFOLLOW);
+  async createAppendOnly(name: string): Promise<AppendOnlyFile> {
+    const [path, calls] = [this.hostPath(name), this.#calls];
+    const descriptor = await createOwnFileWith(calls, path, WRITE_FLAGS);
     return {
       append: async (bytes) => {
         try {
-          writeAllAt(descriptor, bytes, null);
+          await writeAllWith(calls, descriptor, bytes);
         } catch (error) {
           throw storeError('write', path, error);
         }
       },
       sync: () => withSyncSlot(() => fsyncDescriptor(descriptor, path)),
-      close: () => closeQuietly(descriptor),
+      close: () => void closeWith(calls, descriptor),
     };
   }
 
@@ -292,7 +333,7 @@ export class RealOutputFiles implements OutputFiles {
       const errno = errnoOf(error) ?? '';
       if (LINK_REFUSED.has(errno)) return 'refused';
       // Any other error may be a lost reply.
-      if (errno === 'EEXIST' || this.exists(target)) return 'exists';
+      if (errno === 'EEXIST' || (await this.exists(target))) return 'exists';
       throw storeError('link', this.hostPath(target), error);
     }
   }
@@ -303,14 +344,13 @@ export class RealOutputFiles implements OutputFiles {
 
   async move(source: string, target: string): Promise<void> {
     // A directory must be writable to get another parent.
-    const status = statusOf(this.hostPath(source));
-    if (status?.isDirectory() === true)
-      makeAccessible(this.hostPath(source), { mode: Number(status.mode) });
+    const status = await statusOf(this.hostPath(source));
+    if (status?.isDirectory() === true) await makeAccessible(this.hostPath(source), status);
     await renameIfPresent(this.hostPath(source), this.hostPath(target));
   }
 
   remove(path: string): Promise<void> {
-    return unlinkIfPresent(this.hostPath(path));
+    return unlinkIfPresent(this.hostPath(path), this.#calls);
   }
 
   async removeTree(path: string, expected: readonly FilePath[] = []): Promise<void> {
@@ -323,8 +363,8 @@ export class RealOutputFiles implements OutputFiles {
     );
   }
 
-  syncFile(path: FilePath): Promise<void> {
-    return withSyncSlot(() => fsyncFile(this.#exactPath(path))).catch(ignoreGone);
+  syncFile(path: FilePath, onRead?: OnRead): Promise<void> {
+    return withSyncSlot(() => syncAndRead(this.#exactPath(path), onRead)).catch(ignoreGone);
   }
 
   syncDirectory(path: FilePath): Promise<void> {

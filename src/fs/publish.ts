@@ -37,7 +37,8 @@ import {
   writeNewFile,
   unlinkQuietlySync,
 } from './durable.ts';
-import { readRegularFile, refreshNames } from './read.ts';
+import { blockingCalls, callsFor } from './file-calls.ts';
+import { readWholeFile, refreshNames } from './read.ts';
 import type { Batcher } from '../ports/queues.ts';
 
 const linkAsync = promisify(link);
@@ -93,12 +94,13 @@ const seemsComplete = (found: Uint8Array, ours: Uint8Array): boolean =>
   found.length > 0 && (ours.at(-1) !== NEWLINE || found.at(-1) === NEWLINE);
 
 /** Reads the target. A transient error is returned instead of thrown. */
-const readTarget = (
-  path: string,
+const readTarget = async (
+  request: CreateOnceRequest,
   maxBytes: number,
-): { bytes: Uint8Array | null; transientError: unknown | null } => {
+): Promise<{ bytes: Uint8Array | null; transientError: unknown | null }> => {
+  const calls = isQuick(request) ? blockingCalls : callsFor(request.target);
   try {
-    return { bytes: readRegularFile(path, maxBytes), transientError: null };
+    return { bytes: await readWholeFile(request.target, maxBytes, calls), transientError: null };
   } catch (error) {
     if (!TRANSIENT_ERRNOS.has(storeErrnoOf(error))) throw error;
     return { bytes: null, transientError: error };
@@ -120,7 +122,7 @@ const verify = async (
   const sinceMs = performance.now();
   let prior: Uint8Array | null = null;
   for (let pollMs = 1; ; pollMs = Math.min(2 * pollMs, POLL_MS_MAX)) {
-    const found = readTarget(target, maxBytes);
+    const found = await readTarget(request, maxBytes);
     if (found.bytes !== null) {
       if (Buffer.compare(found.bytes, bytes) === 0) return { outcome: 'created' };
       const stable = viaLink || (prior !== null && Buffer.compare(prior, found.bytes) === 0);

@@ -4,12 +4,12 @@
  * same time. An interrupted removal leaves nothing outside the tree, and can be run again.
  */
 import { randomBytes } from 'node:crypto';
-import { chmodSync, lstatSync, readdirSync, renameSync, rmdirSync, unlinkSync } from 'node:fs';
-import type { Stats } from 'node:fs';
-import { unlink } from 'node:fs/promises';
+import type { BigIntStats } from 'node:fs';
+import { readdir, rename, unlink } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { errnoOf, storeError } from '../records/errors.ts';
 import type { FilePath } from '../ports/output-files.ts';
+import { callsFor, type FileCalls } from './file-calls.ts';
 import { pathBelow } from './file-names.ts';
 import { yieldIfDue } from './listing.ts';
 import { withSyncSlot } from './sync-slots.ts';
@@ -32,9 +32,10 @@ export interface RemovalObserver {
 }
 
 /** Lets the owner list, change and move a directory, whatever mode a command has given it. */
-export const makeAccessible = (path: FilePath, { mode }: Pick<Stats, 'mode'>): void => {
+export const makeAccessible = async (path: FilePath, status: BigIntStats): Promise<void> => {
+  const mode = Number(status.mode);
   try {
-    if ((mode & 0o700) !== 0o700) chmodSync(path, (mode & 0o7777) | 0o700);
+    if ((mode & 0o700) !== 0o700) await callsFor(path).chmod(path, (mode & 0o7777) | 0o700);
   } catch {
     // The call that needs the permission reports the error.
   }
@@ -42,6 +43,7 @@ export const makeAccessible = (path: FilePath, { mode }: Pick<Stats, 'mode'>): v
 
 export class TreeRemoval {
   readonly #root: FilePath;
+  readonly #calls: FileCalls;
   readonly #observer: RemovalObserver;
   /** Directories that were moved to the top, and are still to be removed. */
   readonly #moved: FilePath[] = [];
@@ -55,6 +57,7 @@ export class TreeRemoval {
       this.#expected.set(dirname(path), siblings);
     }
     this.#root = root;
+    this.#calls = callsFor(root);
     this.#observer = observer;
   }
 
@@ -67,18 +70,18 @@ export class TreeRemoval {
     await yieldIfDue();
     if (!this.#observer.take()) return;
     try {
-      const status = lstatSync(path, { throwIfNoEntry: false });
-      if (status === undefined) return;
+      const status = await this.#calls.lstat(path);
+      if (status === null) return;
       if (status.isDirectory()) {
-        makeAccessible(path, status);
-        if (this.#moveUpIfDeep(path)) return;
+        await makeAccessible(path, status);
+        if (await this.#moveUpIfDeep(path)) return;
         if (!(await this.#removeUnlisted(path))) {
           await this.#empty(path);
           if (!this.#observer.take()) return;
-          rmdirSync(path);
+          await this.#calls.rmdir(path);
         }
       } else if (status.size > QUICK_REMOVAL_BYTES_MAX) await withSyncSlot(() => unlink(path));
-      else unlinkSync(path);
+      else await this.#calls.unlink(path);
       this.#observer.noteRemoved();
     } catch (error) {
       this.#fail(path, error);
@@ -90,7 +93,7 @@ export class TreeRemoval {
     if (this.#expected.size === 0) return false;
     for (const entry of this.#expected.get(path) ?? []) await this.#remove(entry);
     try {
-      rmdirSync(path);
+      await this.#calls.rmdir(path);
       return true;
     } catch {
       return false;
@@ -99,7 +102,7 @@ export class TreeRemoval {
 
   async #empty(path: FilePath): Promise<void> {
     // Names are read as bytes, because they need not be UTF-8.
-    for (const name of readdirSync(path, 'buffer')) {
+    for (const name of await readdir(path, 'buffer')) {
       if (!this.#observer.take()) return;
       await this.#remove(pathBelow(path, name));
     }
@@ -108,14 +111,14 @@ export class TreeRemoval {
       await this.#remove(moved);
   }
 
-  #moveUpIfDeep(path: FilePath): boolean {
+  async #moveUpIfDeep(path: FilePath): Promise<boolean> {
     const bytes = Buffer.byteLength(path);
     if (bytes <= ENTERED_PATH_BYTES_MAX) return false;
     const target = pathBelow(this.#root, randomBytes(8).toString('hex'));
     if (bytes <= Buffer.byteLength(target)) return false;
     // Noted first, because a rename that reports a failure may have taken effect.
     this.#moved.push(target);
-    renameSync(path, target);
+    await rename(path, target);
     return true;
   }
 

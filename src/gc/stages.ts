@@ -4,11 +4,12 @@
  *
  *   the ledger shows                      the stage
  *   no such item, or a lower token        stays: its grant is not visible yet
- *   this token, committing                stays: it holds a decided result
+ *   this token, committing                stays: it may hold a part of a decided result
  *   this token, leased                    goes once this process has revoked the lease
  *   this token otherwise, or a higher     goes
  *
- * The stages of other jobs stay, unless this directory has retired them.
+ * The stages of other jobs stay, unless this directory has retired them. A master's folder goes
+ * after the last {out} in it.
  */
 import { basename, dirname } from 'node:path';
 import { hasEnded } from '../members/rules/register.ts';
@@ -18,6 +19,8 @@ import { shardOf } from '../ledger/rules/ledger.ts';
 import { isFlockstepError } from '../records/errors.ts';
 import { layout } from '../records/layout.ts';
 import {
+  markIn,
+  OUT_DIRECTORY,
   parseStageName,
   PRINT_DIRECTORY,
   SHARED_DIRECTORY,
@@ -98,6 +101,22 @@ const planLeased = (plan: Plan, found: Survey, stages: readonly LeasedStage[]): 
 };
 
 /**
+ * A master that wakes may make another {out} in the folder. The mark goes first, so that such an
+ * attempt runs again instead of losing files unnoticed [P-76].
+ */
+const planFolder = (plan: Plan, folder: string): void => {
+  const { output, removeTree } = plan.ports;
+  if (output === null) return;
+  const mark = markIn(folder);
+  plan.add(async () => {
+    if (output.listFresh(folder)?.some((name) => parseStageName(name) !== null) !== false) return;
+    await removeTree(output.hostPath(mark), plan.budget);
+    if (output.listFresh(folder)?.includes(basename(mark)) === false)
+      await removeTree(output.hostPath(folder), plan.budget);
+  });
+};
+
+/**
  * `retired` are the epochs whose ledger is gone when these steps run. Leased stages come last,
  * because their revocation needs room on a disk that may be full.
  */
@@ -107,14 +126,15 @@ export const planStages = (plan: Plan, found: Survey, retired: ReadonlySet<strin
   const epoch = found.job?.view.epoch ?? '';
   const isRetiring = retired.has(epoch);
   const retiredOwners = new Set([...retired].map(stageOwnerOf));
+  const isOfThisDirectory = (folder: string): boolean => {
+    const owner = stageOwnerOf(basename(folder));
+    return owner === stageOwnerOf(epoch) || retiredOwners.has(owner);
+  };
   const judge = (staged: string): Verdict => {
     // No record shows that a process has stopped printing, which may outlast its master.
     if (dirname(staged) === PRINT_DIRECTORY) return isRetiring ? 'goes' : 'stays';
     // A master that was only silent fails the attempts that have lost these files.
-    if (dirname(staged) === SHARED_DIRECTORY) {
-      const owner = stageOwnerOf(basename(staged));
-      return owner === stageOwnerOf(epoch) || retiredOwners.has(owner) ? 'goes' : 'stays';
-    }
+    if (dirname(staged) === SHARED_DIRECTORY) return isOfThisDirectory(staged) ? 'goes' : 'stays';
     const name = parseStageName(basename(staged));
     if (name === null) return 'stays';
     if (name.owner !== '' && name.owner !== stageOwnerOf(epoch))
@@ -130,4 +150,6 @@ export const planStages = (plan: Plan, found: Survey, retired: ReadonlySet<strin
     if (verdict === 'leased' && name !== null) leased.push({ ...name, path });
   }
   planLeased(plan, found, leased);
+  for (const staged of found.staged)
+    if (dirname(staged) === OUT_DIRECTORY && isOfThisDirectory(staged)) planFolder(plan, staged);
 };

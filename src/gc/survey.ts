@@ -2,6 +2,7 @@
  * Reads everything on which a collection decides. The order matters: names are listed before the
  * views and the ledger that judge them.
  */
+import { dirname } from 'node:path';
 import { incarnationsIn, isAlive, watchForLife } from '../job/liveness.ts';
 import { JobReader, type JobLedger } from '../job/open.ts';
 import { PeerRegister, pollQuietly } from '../members/peers.ts';
@@ -13,7 +14,7 @@ import { isToken } from '../records/ids.ts';
 import { isPartialPickle, PYTHON_FOLDER } from '../records/items/python-call.ts';
 import { layout } from '../records/layout.ts';
 import { MEMBERSHIP_DEFAULTS } from '../members/options.ts';
-import { STAGE_DIRECTORY } from '../records/output-layout.ts';
+import { OUT_DIRECTORY, STAGE_DIRECTORY } from '../records/output-layout.ts';
 import { VIEW, type View } from '../records/record-kinds.ts';
 import type { RequestState } from '../steering/rules/state.ts';
 import type { CollectionPorts } from './plan.ts';
@@ -23,7 +24,7 @@ export interface Survey {
   readonly registers: readonly PeerRegister[];
   /** Incarnations whose register changed, or appeared, during the survey. */
   readonly live: readonly string[];
-  /** The paths two levels below the directory of stages, relative to the output directory. */
+  /** The paths two levels below the directory of stages, and those in masters' folders, relative to the output directory. */
   readonly staged: readonly string[];
   /** The pickles that a Python script or worker had not finished writing, likewise. */
   readonly partialPickles: readonly string[];
@@ -37,10 +38,13 @@ export interface Survey {
   readonly requests: RequestState | null;
 }
 
-const listStaged = ({ output }: CollectionPorts): string[] =>
-  (output?.listFresh(STAGE_DIRECTORY) ?? [])
-    .map((name) => `${STAGE_DIRECTORY}/${name}`)
-    .flatMap((folder) => (output?.listFresh(folder) ?? []).map((name) => `${folder}/${name}`));
+const listStaged = ({ output }: CollectionPorts): string[] => {
+  const entriesOf = (folder: string): string[] =>
+    (output?.listFresh(folder) ?? []).map((name) => `${folder}/${name}`);
+  return entriesOf(STAGE_DIRECTORY)
+    .flatMap(entriesOf)
+    .flatMap((path) => (dirname(path) === OUT_DIRECTORY ? [path, ...entriesOf(path)] : [path]));
+};
 
 const readViews = async (ports: CollectionPorts): Promise<View[]> => {
   const latest = latestViewNumber(ports.directory.listFresh(layout.views) ?? []);

@@ -3,7 +3,8 @@
  *
  * Paths are relative to the root and '/'-separated; '' is the root. No operation follows a symbolic
  * link in the last component. A new or removed name is durable only after `syncDirectory` of its
- * directory. Failures are store errors, and an operation that failed may have taken effect.
+ * directory. Failures are store errors, and an operation that failed may have taken effect. No
+ * operation waits for a file server on the event loop.
  *
  * `walk`, `hash` and `copyTemporary` read what a command has left. They return what is wrong with such
  * a file (it is gone, of an odd type, forbidden, or its path is too long), and throw for a failure of
@@ -61,10 +62,12 @@ export interface OutputFiles {
   hostPath(path: string): string;
   /** Yields to the event loop, so that a long series of synchronous calls delays no heartbeat. */
   turn(): Promise<void>;
-  exists(path: string): boolean;
-  isDirectory(path: string): boolean;
+  /** 16 hex digits that no other call in any process returns. */
+  randomName(): string;
+  exists(path: string): Promise<boolean>;
+  isDirectory(path: string): Promise<boolean>;
   /** Empty when the directory is absent. */
-  list(path: string): string[];
+  list(path: string): Promise<string[]>;
   /**
    * Everything but directories below `path`, sorted; null for more than `entriesMax` entries. If `path`
    * itself cannot be listed, the only entry is closed and has the name ''. `onDirectory` gets
@@ -76,9 +79,9 @@ export interface OutputFiles {
     onDirectory?: (entry: Pick<TreeEntry, 'name' | 'nameBytes'>, attributes: Attributes) => void,
   ): Promise<TreeEntry[] | null>;
   /** Null when it is absent. Throws E_RECORD unless it is a regular file of at most `maxBytes`. */
-  read(path: string, maxBytes: number): Uint8Array | null;
+  read(path: string, maxBytes: number): Promise<Uint8Array | null>;
   /** The target of a symbolic link; null if `path` is none. */
-  readLink(path: FilePath): Uint8Array | null;
+  readLink(path: FilePath): Promise<Uint8Array | null>;
   /** A text that changes when the file is written, replaced or linked. Null if it cannot be told. */
   versionOf(path: FilePath): Promise<string | null>;
   /** Waits up to `timeoutMs` for a file that this host does not see yet. */
@@ -107,8 +110,8 @@ export interface OutputFiles {
     source: FilePath,
     expected: { readonly sha256: string; readonly bytes: number },
   ): Promise<string | null>;
-  /** Creates an empty file in `directory`. `nameOf` makes its name from 16 random hex digits. */
-  createAppendOnly(directory: string, nameOf: (random: string) => string): Promise<AppendOnlyFile>;
+  /** Creates an empty file under a name that no other process uses. */
+  createAppendOnly(path: string): Promise<AppendOnlyFile>;
 
   /** 'refused' means that the file system has no hard links. */
   link(source: FilePath, target: string): Promise<'linked' | 'exists' | 'refused'>;
@@ -127,9 +130,12 @@ export interface OutputFiles {
   /**
    * Does nothing if the file is absent. If the fsync itself fails, the error's `operation` is
    * 'sync', and the data must count as lost: a second fsync may report success without writing
-   * anything.
+   * anything. A small file may be read for `onRead` after the sync, which saves opening it again.
    */
-  syncFile(path: FilePath): Promise<void>;
+  syncFile(
+    path: FilePath,
+    onRead?: (content: ContentFacts, attributes: Attributes) => void,
+  ): Promise<void>;
   /** Does nothing if the directory is absent. May be called again after a failure. */
   syncDirectory(path: FilePath): Promise<void>;
 }

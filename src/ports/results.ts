@@ -6,12 +6,14 @@
  *   failures/<2 hex>/<item>.json   the last attempt of a failed item
  *   history/<2 hex>/…              earlier results of items that were run again
  *   files/<2 hex>/<sha256>         output files, named by content
- *   .flockstep-stage/<2 hex>/<item>-<token>.<12 hex of the epoch>/   the stage of one attempt:
- *     out/                         its {out} directory
- *     made                         an empty file that shows that the master made the stage
- *     links/<sha256>               the targets of the symbolic links in it
+ *   .flockstep-stage/out/<job>-<16 hex>/   a folder of one master; <job> is 12 hex of the epoch:
+ *     <item>-<token>.<job>/        the {out} directory of one attempt
+ *     made                         an empty file that shows that the master made the folder
+ *   .flockstep-stage/<2 hex>/<item>-<token>.<job>/   the rest of an attempt's stage, if it has any:
+ *     in/, out/, made              of a step: its `{}`, its {out} and its own mark
+ *     links/<sha256>               the targets of the symbolic links in {out}
  *     stdout, stderr               spooled output
- *     result.json                  its sealed record before publication
+ *     result.json                  a sealed record that is too large for the ledger
  */
 import type { Result } from '../records/result.ts';
 import type { Attributes } from './output-files.ts';
@@ -67,8 +69,8 @@ export interface StoredResults {
 export interface ResultPort {
   /** Null if the results go into tables. */
   stored?(): StoredResults | null;
-  /** Creates the private {out} directory of one attempt. */
-  stage(item: string, token: number): Promise<string>;
+  /** Creates the private {out} directory of one attempt. With `hasInput`, the stage has room for `{}`. */
+  stage(item: string, token: number, hasInput?: boolean): Promise<string>;
   /**
    * Hashes the files in {out} and sorts them by name. Follows no symbolic link. Refuses special
    * files and outputs over the budget.
@@ -84,8 +86,8 @@ export interface ResultPort {
   /** The digests of the spooled streams, for the result record. */
   spooled?(item: string, token: number): Promise<SpooledStreams>;
   /**
-   * Makes the staged files durable before the commit decision. Also writes and syncs the sealed
-   * record, unless `isHeld` says that the ledger will hold it inline.
+   * Stores the staged files durably in `files/`, before the commit decision. Also writes and syncs the
+   * sealed record, unless `isHeld` says that the ledger will hold it inline.
    */
   seal(
     item: string,
@@ -94,11 +96,13 @@ export interface ResultPort {
     record: Uint8Array,
     isHeld?: boolean,
   ): Promise<void>;
+  /** Says that masters may have left since the last call, whose stages `discard` must find too. */
+  noteDepartures?(): void;
   /** Gives a stage of formats 1 to 4 its present name, so that its result can be published. */
   upgradeStage?(item: string, token: number): Promise<void>;
   /**
-   * Makes a sealed result visible: first its files, then its record, which is `held` or read from
-   * the stage. A result of an earlier token or of another job moves to `history/`. A caller that has
+   * Makes the record of a sealed result visible, which is `held` or read from the stage. If another
+   * master has sealed it, first checks its files, and stores those that are only staged. A result of an earlier token or of another job moves to `history/`. A caller that has
    * built the record passes its `value`, which saves parsing it.
    *
    * Any master may replay this call. It returns 'published' also if exactly this result is already
@@ -122,7 +126,7 @@ export interface ResultPort {
    * Whether an item may have a line in a result table, which `supersede` cannot withdraw.
    * `wasGrantedBefore` says that an earlier lease of this job may have ended the item.
    */
-  mayHaveTableLine?(wasGrantedBefore: boolean): boolean;
+  mayHaveTableLine?(wasGrantedBefore: boolean): Promise<boolean>;
   /**
    * The files that a sealed or published result names, so that they can be adopted after a replay.
    */

@@ -4,6 +4,11 @@ export const STAGE_DIRECTORY = '.flockstep-stage';
 export const PRINT_DIRECTORY = `${STAGE_DIRECTORY}/print`;
 /** Holds the results that `--with` gives to commands, once for each master. */
 export const SHARED_DIRECTORY = `${STAGE_DIRECTORY}/with`;
+/** Holds the folders in which masters make {out} directories. */
+export const OUT_DIRECTORY = `${STAGE_DIRECTORY}/out`;
+
+/** An empty file that only a master makes, so a directory that someone has made again lacks it. */
+export const markIn = (directory: string): string => `${directory}/made`;
 
 /** Ends the name of a stored file that has lost its content. */
 export const DAMAGED_ENDING = '.damaged';
@@ -48,16 +53,28 @@ export class StageLayout {
     this.owner = stageOwnerOf(epoch);
   }
 
-  /** The stage of one attempt: its {out} directory, and its sealed result before publication. */
+  name(item: string, token: number): string {
+    return this.owner === '' ? `${item}-${token}` : `${item}-${token}.${this.owner}`;
+  }
+
+  /** The part of a stage that any process can find by its name. Most attempts need none. */
   attempt(item: string, token: number): string {
-    const ending = this.owner === '' ? '' : `.${this.owner}`;
-    return `${STAGE_DIRECTORY}/${item.slice(0, 2)}/${item}-${token}${ending}`;
+    return `${STAGE_DIRECTORY}/${item.slice(0, 2)}/${this.name(item, token)}`;
+  }
+
+  /** An {out} in it lies as deep as `out`, so a relative link leads to the same place from both. */
+  outFolder(random: string): string {
+    return `${OUT_DIRECTORY}/${this.owner}-${random}`;
   }
 
   shared(random: string): string {
     return `${SHARED_DIRECTORY}/${this.owner}-${random}`;
   }
 
+  /**
+   * The {out} of a step, and of every attempt of earlier releases. The stored target of a link calls
+   * {out} by this path, wherever it was.
+   */
   out(item: string, token: number): string {
     return `${this.attempt(item, token)}/out`;
   }
@@ -65,11 +82,6 @@ export class StageLayout {
   /** The directory `{}` of a step. */
   input(item: string, token: number): string {
     return `${this.attempt(item, token)}/in`;
-  }
-
-  /** An empty file that only the master makes, so a stage that someone has made again lacks it. */
-  mark(item: string, token: number): string {
-    return `${this.attempt(item, token)}/made`;
   }
 
   /** Holds the target of each symbolic link in {out} as a regular file, named by its digest. */

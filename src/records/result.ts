@@ -145,15 +145,14 @@ export const pathOfFile = (
 /** The contents that a result names, with their paths in its attempt's stage. */
 export const stagedOf = (
   result: Result,
+  out = new StageLayout(result.epoch).out(result.item, result.token),
 ): { path: string | Buffer; sha256: string; bytes: number }[] => {
   const { epoch, item, token, files } = result;
   const stages = new StageLayout(epoch);
   return [
     ...files.map((file) => ({
       path:
-        file.link === true
-          ? `${stages.links(item, token)}/${file.sha256}`
-          : pathOfFile(stages.out(item, token), file),
+        file.link === true ? `${stages.links(item, token)}/${file.sha256}` : pathOfFile(out, file),
       sha256: file.sha256,
       bytes: file.bytes,
     })),

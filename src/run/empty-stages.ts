@@ -1,15 +1,27 @@
 /** Removes the empty directories that the stages of a finished job have left. */
-import { join } from 'node:path';
-import { isDirectoryAt, removeEmptyDirectory } from '../fs/durable.ts';
+import { basename, join } from 'node:path';
+import { isDirectoryAt, removeEmptyDirectory, unlinkQuietlySync } from '../fs/durable.ts';
 import { listNames } from '../fs/read.ts';
 import { isFlockstepError } from '../records/errors.ts';
-import { STAGE_DIRECTORY } from '../records/output-layout.ts';
+import { markIn, OUT_DIRECTORY, STAGE_DIRECTORY } from '../records/output-layout.ts';
+
+/** A master that has died leaves the marks of its folders. */
+const removeEmptyFolders = (root: string): void => {
+  if (!isDirectoryAt(root)) return;
+  for (const folder of (listNames(root) ?? []).map((name) => join(root, name))) {
+    const mark = markIn(folder);
+    if (listNames(folder)?.every((name) => name === basename(mark)) !== true) continue;
+    unlinkQuietlySync(mark);
+    removeEmptyDirectory(folder);
+  }
+};
 
 /** A master of another run that needs one of them makes it again (commit/stage.ts). */
 export const removeEmptyStages = (output: string): void => {
   const root = join(output, STAGE_DIRECTORY);
   try {
     if (!isDirectoryAt(root)) return;
+    removeEmptyFolders(join(output, OUT_DIRECTORY));
     for (const name of listNames(root) ?? []) removeEmptyDirectory(join(root, name));
     removeEmptyDirectory(root);
   } catch (error) {

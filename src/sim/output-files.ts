@@ -61,40 +61,49 @@ export class SimulatedOutputFiles implements OutputFiles {
     return Promise.resolve();
   }
 
-  exists(path: string): boolean {
+  /** Does not draw from the seed. */
+  randomName(): string {
+    this.#names += 1;
+    const { name, scheduler } = this.#context;
+    return contentDigest(Buffer.from(`${name} ${scheduler.now} ${this.#names}`)).slice(0, 16);
+  }
+
+  async exists(path: string): Promise<boolean> {
     return this.#truth(path) !== null;
   }
 
-  isDirectory(path: string): boolean {
+  async isDirectory(path: string): Promise<boolean> {
     return this.#directory.isDirectory(path);
   }
 
-  list(path: string): string[] {
+  async list(path: string): Promise<string[]> {
     return this.#directory.listFresh(path) ?? [];
   }
 
   async walk(path: string, entriesMax: number): Promise<TreeEntry[] | null> {
     await this.#context.pass(`walk ${path}`);
     const namesBelow = (folder: string): string[] =>
-      this.list(joinPath(path, folder))
+      (this.#directory.listFresh(joinPath(path, folder)) ?? [])
         .map((leaf) => joinPath(folder, leaf))
-        .flatMap((name) => (this.isDirectory(joinPath(path, name)) ? namesBelow(name) : [name]));
+        .flatMap((name) =>
+          this.#directory.isDirectory(joinPath(path, name)) ? namesBelow(name) : [name],
+        );
     const names = namesBelow('').toSorted();
     if (names.length > entriesMax) return null;
     return names.map((name) => ({ name, kind: 'file', utf8: true }));
   }
 
-  read(path: string, maxBytes: number): Uint8Array | null {
+  async read(path: string, maxBytes: number): Promise<Uint8Array | null> {
     return readListed(this.#directory, path, maxBytes);
   }
 
-  readLink(): null {
+  async readLink(): Promise<null> {
     return null;
   }
 
   /** Simulated files have no times, so the content stands for them. */
   async versionOf(path: FilePath): Promise<string | null> {
-    const bytes = this.read(String(path), ANY_SIZE);
+    const bytes = await this.read(String(path), ANY_SIZE);
     return bytes === null ? null : contentDigest(bytes);
   }
 
@@ -106,7 +115,7 @@ export class SimulatedOutputFiles implements OutputFiles {
     const { scheduler, owner } = this.#context;
     const path = String(file);
     for (let waitedMs = 0; ; waitedMs += POLL_MS) {
-      const bytes = this.read(path, ANY_SIZE);
+      const bytes = await this.read(path, ANY_SIZE);
       if (bytes !== null && bytes.length > maxBytes)
         return { kind: 'too-large', text: `is larger than ${maxBytes} bytes` };
       if (bytes !== null)
@@ -142,7 +151,7 @@ export class SimulatedOutputFiles implements OutputFiles {
   }
 
   async writeTemporary(directory: string, bytes: Uint8Array): Promise<string> {
-    const path = `${directory}/.${this.#freshName()}`;
+    const path = `${directory}/.${this.randomName()}`;
     try {
       await this.create(path, bytes);
       return path;
@@ -157,16 +166,12 @@ export class SimulatedOutputFiles implements OutputFiles {
     source: FilePath,
     { sha256 }: { readonly sha256: string },
   ): Promise<string | null> {
-    const bytes = this.read(String(source), ANY_SIZE);
+    const bytes = await this.read(String(source), ANY_SIZE);
     if (bytes === null || contentDigest(bytes) !== sha256) return null;
     return this.writeTemporary(directory, bytes);
   }
 
-  async createAppendOnly(
-    directory: string,
-    nameOf: (random: string) => string,
-  ): Promise<AppendOnlyFile> {
-    const path = `${directory}/${nameOf(this.#freshName())}`;
+  async createAppendOnly(path: string): Promise<AppendOnlyFile> {
     const node = await this.#write(path, new Uint8Array());
     if (node === null) throw this.#context.storeFailure('EEXIST', 'write', path);
     return {
@@ -258,15 +263,8 @@ export class SimulatedOutputFiles implements OutputFiles {
   }
 
   #requireParent(path: string, operation: string): void {
-    if (!this.isDirectory(splitPath(path).slice(0, -1).join('/')))
+    if (!this.#directory.isDirectory(splitPath(path).slice(0, -1).join('/')))
       throw this.#context.storeFailure('ENOENT', operation, path);
-  }
-
-  /** 16 hex digits that no other process has, without drawing from the seed. */
-  #freshName(): string {
-    this.#names += 1;
-    const { name, scheduler } = this.#context;
-    return contentDigest(Buffer.from(`${name} ${scheduler.now} ${this.#names}`)).slice(0, 16);
   }
 
   #unlink(path: string): boolean {

@@ -527,7 +527,8 @@ export class Work {
       this.tick();
       return this.awaitContent(lease);
     }
-    const out = workload.stagesOut ? await corpus.stage(lease.item, lease.token) : null;
+    const hasInput = lease.from !== undefined;
+    const out = workload.stagesOut ? await corpus.stage(lease.item, lease.token, hasInput) : null;
     const isOver = (): boolean => this.draining || this.context.ledger.wasRevoked(lease);
     const laidOut = (lease.from ?? options.shared) && (await corpus.layOut?.(lease, isOver));
     const input = { ...opened, ...laidOut };

@@ -18,7 +18,16 @@ import { judge } from '../support/losses/judge.ts';
 import { FAILING_SYNCS, jobs } from '../support/losses/jobs.ts';
 import { strikeOne } from '../support/losses/one-master.ts';
 import { hasFailedSync, makeScratch, recordJob, type Recording } from '../support/losses/record.ts';
-import { LOSSES, caseAt, casesOf, firstCase, sampleOf, strike } from '../support/losses/sweep.ts';
+import {
+  LOSSES,
+  caseAt,
+  casesOf,
+  firstCase,
+  isAtFirstFiles,
+  isAtFirstLong,
+  sampleOf,
+  strike,
+} from '../support/losses/sweep.ts';
 import { isTraceable } from '../support/losses/trace.ts';
 import { amount, isLong } from '../support/long.ts';
 import { removeTree } from '../support/remove-tree.ts';
@@ -56,6 +65,10 @@ describe('all masters at once', { skip: !isTraceable() && 'strace traces nothing
       cases.push(
         firstCase(recording, ({ results, items }) => results.size + items.size > 0, 'power'),
       );
+      if (job.name === 'two')
+        cases.push(
+          ...[isAtFirstFiles, isAtFirstLong].map((fits) => firstCase(recording, fits, 'power')),
+        );
       const failures = await strike(recording, cases);
       assert.deepEqual(
         failures.map(({ text }) => text),

@@ -43,7 +43,7 @@ test('an outage at each file call of a real job in turn changes no result', asyn
   const failures = failedItems.map(({ name, reason }) => `${name}: ${reason}`);
   assert.deepEqual([published, failures], [ITEMS - 1, ['3.txt: exit status 3']], about);
   t.diagnostic(`${outages.split('\n').length - 1} outages`);
-  for (const caller of [/isDirectory/, /fsyncFile/, /openWithParents/, /removeGradually|#remove/])
+  for (const caller of [/isDirectory/, /syncAndRead/, /openWithParents/, /removeGradually|#remove/])
     assert.match(outages, caller);
 
   const exported = join(ground.path, 'exported');

@@ -97,9 +97,10 @@ const startStalledGc = async (
 
 const stages = ({ files }: SimulatedWorld): string[] => {
   const root = `${OUTPUT_ROOT}/.flockstep-stage`;
-  return (files.pristineNames(root) ?? []).flatMap(
-    (fan) => files.pristineNames(`${root}/${fan}`) ?? [],
-  );
+  const namesIn = (path: string): string[] => files.pristineNames(`${root}/${path}`) ?? [];
+  const outs = namesIn('out').flatMap((folder) => [...namesIn(`out/${folder}`).toSorted(), folder]);
+  const fans = (files.pristineNames(root) ?? []).filter((name) => name !== 'out');
+  return [...outs, ...fans.flatMap(namesIn)];
 };
 
 const shared = ({ files }: SimulatedWorld, folder: string): string[] =>
@@ -107,7 +108,7 @@ const shared = ({ files }: SimulatedWorld, folder: string): string[] =>
 
 const untilRunning = (world: SimulatedWorld): Promise<void> =>
   world.until(
-    () => world.files.paths().some((path) => path.endsWith('/out/first')),
+    () => world.files.paths().some((path) => path.endsWith('/first')),
     60_000,
     'a command',
   );

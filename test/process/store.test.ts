@@ -142,6 +142,25 @@ test('P-280: gc removes nothing that a silent master or another job may need', a
   assert.equal(sh('cat o/files/*/* | sort'), 'ann\nother');
 });
 
+test('gc keeps the contents of a committing item, which needs no stage, and frees uncommitted ones', async (context) => {
+  const { expect, sh } = project(context);
+  const script = `echo {} >>ran; ${WRITE}`;
+  sh('mkdir o; echo in the way >o/results');
+  await expect(69, 'run --output o SCRIPT ::: ann', script);
+  sh('rm -r o/results o/.flockstep-stage/out/*');
+  sh(`mkdir -p o/files/00; echo uncommitted >o/files/00/${'0'.repeat(64)}`);
+  // Another job may be about to commit that content.
+  const other = 'f'.repeat(12);
+  sh(`mkdir -p o/.flockstep-stage/out/${other}-${'1'.repeat(16)}/${'a'.repeat(64)}-1.${other}`);
+  assert.match((await expect(69, 'gc o --replaced --yes')).stderr, /another job may be running/);
+  sh('rm -r o/.flockstep-stage');
+  await expect(0, 'gc o --replaced --files --yes');
+  assert.equal(sh('cat o/files/*/*'), 'ann');
+  await expect(0, 'run --output o SCRIPT ::: ann', script);
+  await expect(0, 'verify o --contents');
+  assert.equal(sh('cat ran o/files/*/*'), 'ann\nann');
+});
+
 test('only a success on the same input replaces a result', async (context) => {
   const { expect, sh } = project(context);
   const line = 'run --max-attempts 1 --rerun all --input in --output o SCRIPT';

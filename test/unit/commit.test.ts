@@ -134,7 +134,9 @@ test('the record of a failure is withdrawn when the lease was taken away', async
 
 test('a silent item gets a record only if a table may hold an older one', async () => {
   for (const token of [1, 2]) {
-    const { calls, commit } = scene({ mayHaveTableLine: (wasGrantedBefore) => wasGrantedBefore });
+    const { calls, commit } = scene({
+      mayHaveTableLine: async (wasGrantedBefore) => wasGrantedBefore,
+    });
     const attempt = attemptWith({ token, needsRecord: false });
     await commit.success(attempt, []);
     await commit.failure(attempt, 'bad', { final: true });

@@ -16,7 +16,7 @@ import {
   utimesSync,
   writeFileSync,
 } from 'node:fs';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { RealOutputFiles } from '../../src/fs/output-files.ts';
 import { RealCorpus, type CorpusOptions } from '../../src/inputs/corpus.ts';
@@ -59,23 +59,34 @@ const recordOf = (token: number, files: readonly OutputFile[], stdout = 'said'):
     },
   });
 
-/** Runs an attempt up to its seal. */
-const sealed = async (
-  corpus: RealCorpus,
-  token: number,
-  contents: Readonly<Record<string, string>>,
-  stdout?: string,
-) => {
-  const out = await corpus.stage(ITEM, token);
+type Contents = Readonly<Record<string, string>>;
+
+const listed = async (corpus: RealCorpus, out: string, token: number, contents: Contents) => {
   for (const [name, content] of Object.entries(contents)) {
     mkdirSync(join(out, name, '..'), { recursive: true });
     writeFileSync(join(out, name), content);
   }
   const inventory = await corpus.inventory(ITEM, token);
   assert.ok('files' in inventory, JSON.stringify(inventory));
-  const record = recordOf(token, inventory.files, stdout);
-  await corpus.seal(ITEM, token, inventory.files, record);
-  return { record, digest: sha256(record), files: inventory.files };
+  return inventory.files;
+};
+
+/** Runs an attempt up to its seal. */
+const sealed = async (corpus: RealCorpus, token: number, contents: Contents, stdout?: string) => {
+  const out = await corpus.stage(ITEM, token);
+  const files = await listed(corpus, out, token, contents);
+  const record = recordOf(token, files, stdout);
+  await corpus.seal(ITEM, token, files, record);
+  return { record, digest: sha256(record), files, out };
+};
+
+/** Like `sealed`, as earlier releases did it: the contents are only in the attempt's directory. */
+const onlyStaged = async (corpus: RealCorpus, token: number, contents: Contents) => {
+  const out = await corpus.stage(ITEM, token, true);
+  const files = await listed(corpus, out, token, contents);
+  const record = recordOf(token, files);
+  writeFileSync(join(out, '../result.json'), record);
+  return { record, digest: sha256(record), files };
 };
 
 test('two jobs with one output directory leave the stages of each other alone', async (t) => {
@@ -89,7 +100,7 @@ test('two jobs with one output directory leave the stages of each other alone', 
 
 test('a stage without an epoch in its name is published after its upgrade', async (t) => {
   const { master, at } = setUp(t);
-  const { digest, files } = await sealed(master(), 1, { a: 'one' });
+  const { digest, files } = await onlyStaged(master(), 1, { a: 'one' });
   renameSync(at.attempt(1), at.attempt(1).replace(/\.e+$/, ''));
   const corpus = master();
   assert.deepEqual(await corpus.resultFiles(ITEM, 1, digest), files);
@@ -102,7 +113,7 @@ test('a stage without an epoch in its name is published after its upgrade', asyn
 test('an attempt from stage to result', async (t) => {
   const { master, at } = setUp(t);
   const corpus = master();
-  const { record, digest, files } = await sealed(corpus, 7, { b: 'two', 'a/x': 'one' });
+  const { record, digest, files, out } = await sealed(corpus, 7, { b: 'two', 'a/x': 'one' });
   assert.deepEqual(
     files.map(({ mode: _, modifiedUs: __, ...file }) => file),
     [
@@ -110,8 +121,8 @@ test('an attempt from stage to result', async (t) => {
       { name: 'b', sha256: sha256('two'), bytes: 3 },
     ],
   );
-  assert.ok(!existsSync(at.result), 'nothing is visible before publication');
-  assert.ok(!existsSync(at.file('one')));
+  assert.ok(!existsSync(at.result), 'no record is visible before publication');
+  assert.equal(readFileSync(at.file('one'), 'utf8'), 'one', 'the seal stores the contents');
   assert.equal(await corpus.publish(ITEM, 7, digest), 'published');
   assert.deepEqual(readFileSync(at.result), Buffer.from(record));
   assert.equal(statSync(at.result).mode & 0o777, 0o666 & ~process.umask());
@@ -121,7 +132,7 @@ test('an attempt from stage to result', async (t) => {
   assert.equal(await corpus.publish(ITEM, 7, digest), 'published', 'replay');
   await corpus.discard(ITEM, 7);
   await corpus.discard(ITEM, 7);
-  assert.ok(!existsSync(at.attempt(7)));
+  assert.ok(!existsSync(at.attempt(7)) && !existsSync(dirname(out)));
   assert.equal(await corpus.publish(ITEM, 7, digest), 'published', 'replay without the stage');
   assert.deepEqual(await corpus.resultFiles(ITEM, 7, digest), files);
   assert.equal(readFileSync(at.file('one'), 'utf8'), 'one', 'contents outlive the stage');
@@ -143,10 +154,10 @@ test('a result without files and without a stage directory', async (t) => {
   assert.deepEqual(readdirSync(join(at.result, '..')), [`${ITEM}.json`], 'no temporary left');
 });
 
-test('every crash point between seal and publication is replayed by another master', async (t) => {
+test('every crash point in the publication of staged contents is replayed by another master', async (t) => {
   for (const crash of ['after seal', 'one content', 'all contents', 'record linked'] as const) {
     const { master, at, output } = setUp(t);
-    const { record, digest, files } = await sealed(master(), 3, { x: 'one', y: 'two' });
+    const { record, digest, files } = await onlyStaged(master(), 3, { x: 'one', y: 'two' });
     const place = (text: string, name: string): void => {
       mkdirSync(join(at.file(text), '..'), { recursive: true });
       linkSync(join(at.attempt(3), 'out', name), at.file(text));
@@ -163,6 +174,34 @@ test('every crash point between seal and publication is replayed by another mast
     assert.deepEqual(readFileSync(at.result), Buffer.from(record), crash);
     assert.equal(readFileSync(at.file('two'), 'utf8'), 'two', crash);
   }
+});
+
+test('another master publishes a sealed result without its {out}, or without its stored file', async (t) => {
+  for (const lost of ['stage', 'stored file']) {
+    const { master, at } = setUp(t);
+    const { digest, out } = await sealed(master(), 1, { x: 'one' });
+    rmSync(lost === 'stage' ? dirname(out) : at.file('one'), { recursive: true });
+    assert.equal(await master().publish(ITEM, 1, digest), 'published', lost);
+    assert.equal(readFileSync(at.file('one'), 'utf8'), 'one', lost);
+  }
+});
+
+test('another master waits for a stored file that it does not see yet', async (t) => {
+  const { root, master, at } = setUp(t);
+  const { digest, out } = await sealed(master(), 1, { x: 'one' });
+  rmSync(out, { recursive: true });
+  renameSync(at.file('one'), join(root, 'late'));
+  const { hash } = RealOutputFiles.prototype;
+  t.mock.method(
+    RealOutputFiles.prototype,
+    'hash',
+    function (this: RealOutputFiles, path: string, maxBytes: number, timeoutMs = 0) {
+      if (timeoutMs > 0 && path.startsWith('files/') && !existsSync(at.file('one')))
+        renameSync(join(root, 'late'), at.file('one'));
+      return hash.call(this, path, maxBytes);
+    },
+  );
+  assert.equal(await master().publish(ITEM, 1, digest), 'published');
 });
 
 test('a crash before the seal leaves nothing to publish', async (t) => {
@@ -296,20 +335,19 @@ test('a symbolic link planted at any of our names is refused, and its target unt
     const victim = join(state.root, 'victim');
     mkdirSync(join(state.root, 'elsewhere'));
     writeFileSync(victim, 'victim');
-    const { digest } = await sealed(state.master(), 1, { x: 'one' });
+    const { digest } = await onlyStaged(state.master(), 1, { x: 'one' });
     plant(state, victim);
-    await assert.rejects(
-      state.master().publish(ITEM, 1, digest),
-      /symbolic link|not a regular file|damaged/,
-      what,
-    );
+    const refusal = /symbolic link|not a regular file|damaged/;
+    await assert.rejects(state.master().publish(ITEM, 1, digest), refusal, what);
+    if (what === 'content' || what === 'files')
+      await assert.rejects(sealed(state.master(), 2, { x: 'one' }), refusal, what);
     assert.equal(readFileSync(victim, 'utf8'), 'victim', what);
     assert.deepEqual(readdirSync(join(state.root, 'elsewhere')), [], what);
   }
   // Not even one that leads to the right content: its owner could change that later.
   const same = setUp(t);
   writeFileSync(join(same.root, 'same'), 'one');
-  const { digest } = await sealed(same.master(), 1, { x: 'one' });
+  const { digest } = await onlyStaged(same.master(), 1, { x: 'one' });
   mkdirSync(join(same.at.file('one'), '..'), { recursive: true });
   symlinkSync(join(same.root, 'same'), same.at.file('one'));
   await assert.rejects(same.master().publish(ITEM, 1, digest), { code: 'E_RECORD' });
@@ -324,10 +362,10 @@ for (const damaged of ['eno', 'one more'])
     for (const isReplay of [false, true]) {
       const { root, master, at } = setUp(t);
       const corpus = master();
-      const { digest } = await sealed(corpus, 1, { x: 'one' });
       mkdirSync(join(at.file('one'), '..'), { recursive: true });
       writeFileSync(at.file('one'), damaged);
       linkSync(at.file('one'), join(root, 'exported'));
+      const { digest } = await (isReplay ? onlyStaged : sealed)(corpus, 1, { x: 'one' });
       assert.equal(await (isReplay ? master() : corpus).publish(ITEM, 1, digest), 'published');
       assert.equal(readFileSync(at.file('one'), 'utf8'), 'one');
       assert.equal(readFileSync(join(root, 'exported'), 'utf8'), damaged);
@@ -340,17 +378,23 @@ test('the master of an attempt reads a file once, and another master reads it ag
     mock.resetCalls();
     const { master } = setUp(t);
     const corpus = master();
-    const { digest } = await sealed(corpus, 1, { x: 'one' });
+    const { digest } = await sealed(corpus, 1, { x: 'one'.repeat(100_000) });
     await (isReplay ? master() : corpus).publish(ITEM, 1, digest);
     const found = await Promise.all(mock.calls.map(async ({ result }) => result));
     assert.equal(found.filter((each) => each?.kind === 'content').length, isReplay ? 2 : 1);
   }
 });
 
+test('a small file is read while it is open for its sync', async (t) => {
+  const { mock } = t.mock.method(RealOutputFiles.prototype, 'hash');
+  const { files } = await sealed(setUp(t).master(), 1, { x: 'one' });
+  assert.deepEqual([files[0]?.sha256, mock.callCount()], [sha256('one'), 0]);
+});
+
 test('no master publishes a staged file that has changed after the seal', async (t) => {
   const { master, at } = setUp(t);
   const corpus = master();
-  const { digest } = await sealed(corpus, 1, { x: 'one' });
+  const { digest } = await onlyStaged(corpus, 1, { x: 'one' });
   writeFileSync(join(at.attempt(1), 'out/x'), 'on');
   for (const each of [corpus, master()])
     await assert.rejects(each.publish(ITEM, 1, digest), /a sealed file is changed/);
@@ -358,38 +402,90 @@ test('no master publishes a staged file that has changed after the seal', async 
 });
 
 test('discarding follows no link that has replaced {out}, and removes what came late', async (t) => {
-  const { root, master, at } = setUp(t);
+  const { root, master } = setUp(t);
   const corpus = master();
-  await sealed(corpus, 1, { x: 'one' });
-  renameSync(join(at.attempt(1), 'out'), join(root, 'moved'));
-  symlinkSync(join(root, 'moved'), join(at.attempt(1), 'out'));
-  writeFileSync(join(at.attempt(1), 'late'), '');
+  const { out } = await sealed(corpus, 1, { x: 'one' });
+  renameSync(out, join(root, 'moved'));
+  symlinkSync(join(root, 'moved'), out);
+  writeFileSync(join(dirname(out), 'late'), '');
   await corpus.discard(ITEM, 1);
-  assert.deepEqual([existsSync(at.attempt(1)), existsSync(join(root, 'moved/x'))], [false, true]);
+  assert.deepEqual([existsSync(dirname(out)), existsSync(join(root, 'moved/x'))], [false, true]);
 });
 
 test('discarding an attempt takes the earlier ones of its item with it, and no later one', async (t) => {
-  const { master, at } = setUp(t);
+  for (const hasInput of [false, true]) {
+    const { master } = setUp(t);
+    const corpus = master();
+    const outs = [];
+    for (const token of [2, 9, 10, 11])
+      outs.push(await (token === 9 ? master() : corpus).stage(ITEM, token, hasInput));
+    outs.push(await corpus.stage(`ab${'0'.repeat(62)}`, 1, hasInput));
+    await corpus.discard(ITEM, 10);
+    assert.deepEqual(outs.map(existsSync), [false, false, false, true, true]);
+  }
+});
+
+test('the {out} of a master that has departed since the last listing is discarded too', async (t) => {
+  const { master } = setUp(t);
   const corpus = master();
-  for (const token of [2, 9, 10, 11]) await corpus.stage(ITEM, token);
-  const other = await corpus.stage(`ab${'0'.repeat(62)}`, 1);
-  await corpus.discard(ITEM, 10);
-  assert.deepEqual(
-    [2, 9, 10, 11].filter((token) => existsSync(at.attempt(token))),
-    [11],
-  );
-  assert.ok(existsSync(other));
+  await corpus.discard(ITEM, 1);
+  const out = await master().stage(ITEM, 2);
+  corpus.noteDepartures();
+  await corpus.discard(ITEM, 3);
+  assert.ok(!existsSync(dirname(out)));
 });
 
 test('a fresh stage is empty whatever stood there', async (t) => {
-  const { root, master, at } = setUp(t);
+  for (const hasInput of [false, true]) {
+    const { root, master, at } = setUp(t);
+    const corpus = master();
+    const stage = (): Promise<string> => corpus.stage(ITEM, 1, hasInput);
+    const out = await stage();
+    writeFileSync(join(out, 'old'), 'old');
+    assert.deepEqual(readdirSync(await stage()), []);
+    const own = hasInput ? at.attempt(1) : out;
+    rmSync(own, { recursive: true });
+    writeFileSync(join(root, 'kept'), 'kept');
+    symlinkSync(root, own);
+    assert.deepEqual(readdirSync(await stage()), []);
+    assert.ok(lstatSync(own).isDirectory());
+    assert.equal(readFileSync(join(root, 'kept'), 'utf8'), 'kept');
+  }
+});
+
+test('attempts share folders but no {out}, and a folder goes with its last attempt', async (t) => {
+  const { master, output } = setUp(t);
   const corpus = master();
-  writeFileSync(join(await corpus.stage(ITEM, 1), 'old'), 'old');
-  assert.deepEqual(readdirSync(await corpus.stage(ITEM, 1)), []);
-  rmSync(at.attempt(1), { recursive: true });
-  writeFileSync(join(root, 'kept'), 'kept');
-  symlinkSync(root, at.attempt(1));
-  assert.deepEqual(readdirSync(await corpus.stage(ITEM, 1)), []);
-  assert.ok(lstatSync(at.attempt(1)).isDirectory());
-  assert.equal(readFileSync(join(root, 'kept'), 'utf8'), 'kept');
+  const items = Array.from({ length: 130 }, (_, index) => sha256(String(index)));
+  const outs = await Promise.all(items.map((item) => corpus.stage(item, 1)));
+  assert.deepEqual([new Set(outs).size, new Set(outs.map(dirname)).size], [130, 3]);
+  for (const item of items.slice(1)) await corpus.discard(item, 1);
+  const folders = (): string[] => readdirSync(join(output, '.flockstep-stage/out'));
+  assert.deepEqual([folders().length, await corpus.isStageIntact(sha256('0'), 1)], [1, true]);
+  await corpus.discard(sha256('0'), 1);
+  assert.deepEqual(folders(), []);
+});
+
+test('a removed stage is not intact after its command has made {out} again, and a later one is', async (t) => {
+  const { master, output } = setUp(t);
+  const corpus = master();
+  const out = await corpus.stage(ITEM, 1);
+  rmSync(join(output, '.flockstep-stage'), { recursive: true });
+  mkdirSync(out, { recursive: true });
+  await corpus.stage(sha256('later'), 1);
+  const intact = [ITEM, sha256('later')].map((item) => corpus.isStageIntact(item, 1));
+  assert.deepEqual(await Promise.all(intact), [false, true]);
+});
+
+test('a link into {out} is stored with the path that readers derive from the record', async (t) => {
+  const { master, at } = setUp(t);
+  const corpus = master();
+  const out = await corpus.stage(ITEM, 1);
+  const targets = { a: `${out}/x`, b: out, c: `${out}0/x` };
+  for (const [name, target] of Object.entries(targets)) symlinkSync(target, join(out, name));
+  const derived = join(at.attempt(1), 'out');
+  assert.deepEqual(
+    (await listed(corpus, out, 1, {})).map((file) => file.sha256),
+    [`${derived}/x`, derived, targets.c].map((target) => sha256(target)),
+  );
 });

@@ -13,6 +13,7 @@ import { buildResult } from '../../src/records/result.ts';
 import { openForReading } from '../../src/fs/open.ts';
 import { RealOutputFiles } from '../../src/fs/output-files.ts';
 import { syncSlotsFor, withSyncSlot } from '../../src/fs/sync-slots.ts';
+import { poolThreads } from '../../src/process/thread-pool.ts';
 import { noResult } from '../../src/work/attempt.ts';
 import { isTransientStoreError } from '../../src/ports/retry-policy.ts';
 import { isLaterAttempt, latestInTables } from '../../src/job/results/published.ts';
@@ -69,8 +70,8 @@ const scene = (context: TestContext, results: 'files' | 'table' = 'files') => {
       calls.push(`link ${target}`);
       return super.link(source, target);
     }
-    override async createAppendOnly(directory: string, nameOf: (random: string) => string) {
-      const file = await super.createAppendOnly(directory, nameOf);
+    override async createAppendOnly(path: string) {
+      const file = await super.createAppendOnly(path);
       calls.push('new table');
       return { ...file, sync: () => sync('table', () => file.sync()) };
     }
@@ -106,12 +107,31 @@ test('long output of a failure is synced before it enters files/, and its names 
     assert.ok(calls.slice(linked).includes(`sync ${path}`), path);
 });
 
-test('every directory above a spooled file is synced, although a worker made it', async (t) => {
+test('the seal syncs a content, links it and syncs its names, and no name in the stage', async (t) => {
+  const { store, calls, spool } = scene(t);
+  const staged = spool(1);
+  await store.seal(ITEM, 1, [], recordOf(1, { isLong: true }), true);
+  assert.deepEqual(calls.slice(0, 2), [`sync ${staged}`, `link ${STORED}`]);
+  assert.deepEqual(calls.slice(2).sort(), ['sync ', 'sync files', `sync ${dirname(STORED)}`]);
+});
+
+test('every directory above a record that the ledger does not hold is synced', async (t) => {
   const { store, calls, spool } = scene(t);
   const attempt = dirname(spool(1));
-  await store.seal(ITEM, 1, [], recordOf(1, { isLong: true }), true);
+  await store.seal(ITEM, 1, [], recordOf(1), false);
   for (const path of [attempt, dirname(attempt), dirname(dirname(attempt)), ''])
     assert.ok(calls.includes(`sync ${path}`), path);
+});
+
+test('a content that was committed while only staged has durable names before its item ends', async (t) => {
+  const { store, calls, spool } = scene(t);
+  spool(1);
+  const record = recordOf(1, { isLong: true });
+  await store.publish(ITEM, 1, contentDigest(record), record);
+  await store.settle();
+  const linked = calls.indexOf(`link ${STORED}`);
+  for (const path of [dirname(STORED), 'files'])
+    assert.ok(linked >= 0 && calls.slice(linked).includes(`sync ${path}`), path);
 });
 
 test('a staged file whose sync fails is lost, and the step is not one to repeat', async (t) => {
@@ -206,12 +226,13 @@ test('after a failed sync a table moves to a new file, whose name is synced', as
 
 test('an item may have a line if it ran before, or if another job has left a table', async (t) => {
   const { store, open, publish } = scene(t, 'table');
-  const answers = (each: ResultStore) => [false, true].map((was) => each.mayHaveTableLine(was));
-  assert.deepEqual(answers(open(EPOCH, 'files')), [false, false]);
-  assert.deepEqual(answers(store), [false, true]);
+  const answers = (each: ResultStore) =>
+    Promise.all([false, true].map((was) => each.mayHaveTableLine(was)));
+  assert.deepEqual(await answers(open(EPOCH, 'files')), [false, false]);
+  assert.deepEqual(await answers(store), [false, true]);
   await publish(1);
-  assert.deepEqual(answers(open(EPOCH, 'files')), [false, true]);
-  assert.deepEqual(answers(open('f'.repeat(64), 'files')), [true, true]);
+  assert.deepEqual(await answers(open(EPOCH, 'files')), [false, true]);
+  assert.deepEqual(await answers(open('f'.repeat(64), 'files')), [true, true]);
 });
 
 test('within a job the token orders attempts, whatever the clocks say', () => {
@@ -221,8 +242,8 @@ test('within a job the token orders attempts, whatever the clocks say', () => {
 });
 
 test('syncs leave one thread of the pool free, and are at most 16', async () => {
-  const sizes = [undefined, '1', '2', '17', '128', 'many'];
-  assert.deepEqual(sizes.map(syncSlotsFor), [3, 1, 1, 16, 16, 1]);
+  const sizes = [4, 1, 2, 17, 128];
+  assert.deepEqual(sizes.map(syncSlotsFor), [3, 1, 1, 16, 16]);
   let running = 0;
   let most = 0;
   const sync = async (): Promise<void> => {
@@ -232,7 +253,7 @@ test('syncs leave one thread of the pool free, and are at most 16', async () => 
     throw new Error('a failure frees its slot');
   };
   await Promise.allSettled(Array.from({ length: 40 }, () => withSyncSlot(sync)));
-  assert.equal(most, syncSlotsFor(process.env['UV_THREADPOOL_SIZE']));
+  assert.equal(most, syncSlotsFor(poolThreads));
 });
 
 test('a command that leaves many files holds up neither the event loop nor other syncs', async (t) => {
@@ -248,7 +269,6 @@ test('a command that leaves many files holds up neither the event loop nor other
   const turnsAtHashes = new Set<number>();
   class SlowFiles extends RealOutputFiles {
     override syncFile = sync;
-    override syncDirectory = sync;
     override hash(path: string | Buffer, maxBytes: number) {
       Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 1);
       turnsAtHashes.add(turns);
@@ -268,8 +288,8 @@ test('a command that leaves many files holds up neither the event loop nor other
   assert.equal(mostWaiting, 32);
 });
 
-test('the target of a link, and a directory whose name is not UTF-8, are synced by the seal', async (t) => {
-  const { store, calls } = scene(t);
+test('the target of a link, and a file whose path is not UTF-8, are synced by the seal', async (t) => {
+  const { root, store, calls } = scene(t);
   const out = await store.stage(ITEM, 1);
   const odd = Buffer.concat([Buffer.from(out), Buffer.from('/\xff', 'latin1')]);
   fs.mkdirSync(odd);
@@ -302,8 +322,10 @@ test('the target of a link, and a directory whose name is not UTF-8, are synced 
   const lease = { item: ITEM, name: 'x', token: 1 };
   const record = buildResult({ epoch: EPOCH, lease, result: noResult(lease, 1), ...inventory });
   await store.seal(ITEM, 1, inventory.files, record, true);
-  for (const path of [`links/${sha256}`, 'links', 'out', 'out/\ufffd', 'out/\ufffd/x'])
-    assert.ok(calls.includes(`sync ${STAGES.attempt(ITEM, 1)}/${path}`), path);
+  for (const path of [`${STAGES.links(ITEM, 1)}/${sha256}`, `${relative(root, out)}/\ufffd/x`])
+    assert.ok(calls.includes(`sync ${path}`), path);
+  for (const file of inventory.files)
+    assert.ok(calls.includes(`sync ${dirname(outputLayout.file(file.sha256))}`), file.name);
 });
 
 test('more files than a record may list are kept as a directory, also by a repeated call', async (t) => {

@@ -21,9 +21,9 @@ const behindCachedAbsences = (path: string, bytes: Uint8Array): StoredResultFile
   let known = 0;
   const files: Pick<OutputFiles, 'turn' | 'list' | 'read'> = {
     turn: async () => undefined,
-    list: (folder) =>
+    list: async (folder) =>
       folder === names.slice(0, known).join('/') ? names.slice(known, (known += 1)) : [],
-    read: (wanted) => (wanted === path && known === names.length ? bytes : null),
+    read: async (wanted) => (wanted === path && known === names.length ? bytes : null),
   };
   return new StoredResultFiles(files as OutputFiles, EPOCH);
 };

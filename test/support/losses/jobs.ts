@@ -150,11 +150,11 @@ const fannedOut = (text: string): string => `${sha256(text).slice(0, 2)}/${sha25
 
 /** By the step of the commit path: which fsync of each run fails, as the fault shim selects it. */
 export const FAILING_SYNCS: Readonly<Record<string, string>> = {
-  'staged-file': '1 /out/text-of-files-1$',
-  'staged-directory': '1 /out/sub$',
+  'staged-file': '1 /text-of-files-1$',
   'long-output': '1 /stdout$',
   'long-output-of-failure': `1 ${sha256('loud-1\n')}-`,
   stage: '1 /.flockstep-stage$',
+  'content-folder': `1 /files/${sha256('text-of-files-1\n').slice(0, 2)}$`,
   transaction: '3+9 /.flockstep/tmp/',
   'transaction-name': '3+4 /ledger/',
   content: `1 /files/${fannedOut(repeated('mended-1 fails\n'))}`,

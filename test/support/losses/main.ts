@@ -8,7 +8,7 @@
  * Without --sample each crash is tried. --fault switches a fault point on in the recorded program.
  * --fail-sync records each job once for each step (jobs.ts), with an fsync of that step failing.
  * --record tries a recording again, which a failure has left: it prints the command. LOSS: kill, power, or
- * the seed of what is lost. CALLS: a number, first-result or first-told; the names need no --record.
+ * the seed of what is lost. CALLS: a number, or a name of LANDMARKS, which needs no --record.
  * Exit status: 1 when something was lost.
  */
 import { parseArgs } from 'node:util';

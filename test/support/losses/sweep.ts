@@ -111,9 +111,21 @@ export const caseAt = (recording: Recording, calls: number, loss: Loss): Case =>
   throw new Error(`call ${calls} is none of those on the way of the items`);
 };
 
-/** Crash points that every recording has, although the numbers of their calls differ. */
+const hasResult =
+  (fits: (record: Buffer) => boolean) =>
+  ({ results }: Told): boolean =>
+    [...results.values()].some(fits);
+
+/** The item is committed, and nothing that follows its commit is synced yet. */
+export const isAtFirstFiles = hasResult((record) => record.includes('"text-of-files-'));
+/** Likewise for a record that is too large for the ledger. */
+export const isAtFirstLong = hasResult((record) => record.includes('"long-1 says'));
+
+/** Crash points that recordings have, although the numbers of their calls differ. */
 export const LANDMARKS: Readonly<Record<string, (told: Told) => boolean>> = {
   'first-result': ({ results }) => results.size > 0,
+  'first-files': isAtFirstFiles,
+  'first-long': isAtFirstLong,
   'first-told': ({ items }) => items.size > 0,
 };
 

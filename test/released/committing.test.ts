@@ -1,0 +1,41 @@
+/**
+ * Release eefef21 stored an item's files after its commit. Each job has one item, and its master was
+ * killed at that point, as it made `files/`. The record of `long` is too large for the ledger.
+ */
+import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
+import { existsSync, readFileSync, readlinkSync } from 'node:fs';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { command } from '../support/command.ts';
+import { temporaryDirectory } from '../support/fs.ts';
+import { folder } from './support.ts';
+
+const SCRIPT =
+  'echo "$1" >>ran; cd "$2"; mkdir sub; echo "$1" >sub/file; ln -s "$2/sub/file" link; [ "$1" = short ] || seq 30000';
+
+for (const [name, lines] of [
+  ['short', 0],
+  ['long', 30_000],
+] as const)
+  test(`the committed item ${name}, whose files are only in its stage, is published without running again`, async (t) => {
+    const root = temporaryDirectory(t);
+    execFileSync('tar', ['xzf', join(folder, 'state-eefef21-committing.tgz'), '-C', root, name]);
+    const cwd = join(root, name);
+    assert.ok(!existsSync(join(cwd, 'out/files')));
+    const run = 'run --output out --workers 1 --member-ttl 2 -- sh -c'.split(' ');
+    for (const words of [
+      ['gc', 'out', '--yes'],
+      [...run, SCRIPT, 'sh', '{}', '{out}', ':::', name],
+      ['verify', 'out', '--contents'],
+      ['results', 'out', '--export', 'exported'],
+    ]) {
+      const ended = await command(words, { cwd });
+      assert.equal(ended.status, 0, ended.stderr);
+    }
+    const read = (path: string): string => readFileSync(join(cwd, path), 'utf8');
+    assert.deepEqual([read('ran'), read(`exported/${name}/link`)], [`${name}\n`, `${name}\n`]);
+    assert.equal(readlinkSync(join(cwd, 'exported', name, 'link')), 'sub/file');
+    assert.equal(read(`exported/${name}/stdout`).split('\n').length - 1, lines);
+    assert.ok(!existsSync(join(cwd, 'out/.flockstep-stage')));
+  });
