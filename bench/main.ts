@@ -27,10 +27,12 @@ import {
   operationsText,
   pipelineText,
   pythonText,
+  renewalText,
   type BenchRecord,
 } from './page.ts';
 import { benchPipeline } from './pipeline.ts';
 import { benchPython } from './python.ts';
+import { benchRenewal } from './renewal.ts';
 import { benchResume } from './resume.ts';
 import { benchSpace } from './space.ts';
 
@@ -47,6 +49,7 @@ const NAMES = [
   'done',
   'group',
   'operations',
+  'renewal',
 ] as const;
 const SCHEMA = 'flockstep-bench-v2';
 
@@ -168,4 +171,8 @@ if (isWanted('group')) {
 if (isWanted('operations')) {
   const operations = { ...where, fileSystem: 'NFS 4.2', ...(await benchOperations()) };
   await tell({ schema: SCHEMA, operations }, operationsText(operations));
+}
+if (isWanted('renewal')) {
+  const renewal = { ...where, ...(await benchRenewal(options)) };
+  await tell({ schema: SCHEMA, renewal }, renewalText(renewal));
 }

@@ -7,6 +7,7 @@ import type { LargePart } from './large.ts';
 import type { OperationsPart } from './operations.ts';
 import type { PipelinePart } from './pipeline.ts';
 import type { PythonPart } from './python.ts';
+import type { RenewalPart } from './renewal.ts';
 
 interface Where {
   readonly measuredOn: string;
@@ -31,6 +32,7 @@ export interface BenchRecord {
   readonly done?: LargePart & Where;
   readonly group?: GroupPart & Where;
   readonly operations?: OperationsPart & Where;
+  readonly renewal?: RenewalPart & Where;
 }
 
 /** Three significant digits; large figures whole. */
@@ -198,6 +200,23 @@ export const operationsText = (part: OperationsPart & Where): string => {
   return [whereText(part), ...tables, ...skippedText(part)].join('\n\n');
 };
 
+export const renewalText = (part: RenewalPart & Where): string =>
+  [
+    `${whereText(part)} Renewals in each job: ${part.renewals}, with an interval of ${part.intervalMs} ms.`,
+    table(
+      [
+        ...['masters', 'renewal: ms', 'lock attempts', 'CPU ms of root', 'of another master'],
+        'broken lock to last exit: ms',
+      ],
+      part.rows.map((row) =>
+        [
+          ...[row.masters, row.renewalMs, row.lockAttempts],
+          ...[row.rootProcessorMs, row.peerProcessorMs, row.stopMs],
+        ].map(figure),
+      ),
+    ),
+  ].join('\n\n');
+
 export const performanceBlocks = ({
   items,
   files,
@@ -211,6 +230,7 @@ export const performanceBlocks = ({
   done,
   group,
   operations,
+  renewal,
 }: BenchRecord): Record<string, string> => ({
   items: items === undefined ? 'Not measured.' : itemsText(items),
   files: files === undefined ? 'Not measured.' : idleText(files),
@@ -224,6 +244,7 @@ export const performanceBlocks = ({
   done: done === undefined ? 'Not measured.' : largeText(done),
   group: group === undefined ? 'Not measured.' : groupText(group),
   operations: operations === undefined ? 'Not measured.' : operationsText(operations),
+  renewal: renewal === undefined ? 'Not measured.' : renewalText(renewal),
 });
 
 const BLOCK = /(<!-- generated:(\w+) -->).*?(<!-- end -->)/gs;

@@ -185,6 +185,7 @@ const asRoot = async (
 ): Promise<ExchangeResult> => {
   const records: (object | null)[] = Array.from({ length: context.size }, () => null);
   records[context.rank] = payload;
+  const receivedAtMs = Array<number>(context.size).fill(context.clock.now());
   const missing = new Set(context.peers.ranks);
   const poll = (): Failed | 'complete' | null => {
     for (const rank of missing) {
@@ -197,6 +198,7 @@ const asRoot = async (
         );
       if (message === null) continue;
       records[rank] = message;
+      receivedAtMs[rank] = context.clock.now();
       missing.delete(rank);
     }
     return missing.size === 0 ? 'complete' : failedPeer(context);
@@ -215,7 +217,7 @@ const asRoot = async (
     return failed;
   }
   await publishDecision(context, key, { records: records.map((record) => ({ ...record })) });
-  return { ok: true, payloads: records };
+  return { ok: true, payloads: records, receivedAtMs };
 };
 
 const asPeer = async (

@@ -784,10 +784,11 @@ export const COMMANDS: readonly CommandSpec[] = [
     summary: 'say why a job does nothing or is slow, and what to do',
     description: paragraphs(`
       Names the main cause first: a master that is dead, stopped or hung, a lock that is not
-      released, a full disk, a long command, a host where all commands fail, a slow proof of the
-      lock, missing masters or inputs, or a file system that does not answer within 15 s. For a
-      master on another host, it cannot tell whether that master is dead or has only lost its
-      connection to the file system. It needs only read access.
+      released, a full disk, a long command, a host where all commands fail, a slow or failed
+      proof of the lock, missing masters or inputs, or a file system that does not answer within
+      15 s. It also names a client that is slow to see the others' writes. For a master on another
+      host, it cannot tell whether that master is dead or has only lost its connection to the file
+      system. It needs only read access.
 
       Exit status: 0 nothing needs attention; 1 something does.`),
     flags: ['output', 'dir', 'json', 'parent'],

@@ -1,7 +1,12 @@
 /** An exchange is a barrier of all masters that carries one payload from each. */
 export type ExchangeResult =
   /** One payload per master, in rank order, each validated for its phase. */
-  | { readonly ok: true; readonly payloads: readonly unknown[] }
+  | {
+      readonly ok: true;
+      readonly payloads: readonly unknown[];
+      /** Only on root: when it first had each master's payload, by rank and on its own clock. */
+      readonly receivedAtMs?: readonly number[];
+    }
   | {
       readonly ok: false;
       readonly error: string;

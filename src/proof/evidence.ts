@@ -13,7 +13,7 @@ import { openRecord } from '../records/envelope.ts';
 import {
   comparePlaces,
   evidenceName,
-  evidencePlace,
+  evidencePlaces,
   factsPayload,
   sealEvidence,
   verifyEvidence,
@@ -127,11 +127,7 @@ export class EvidenceStore {
 /** Returns null if there is no evidence directory. */
 const placesIn = (directory: SharedDirectory, epoch: string): EvidencePlace[] | null => {
   const names = directory.listFresh(layout.evidences(epoch));
-  if (names === null) return null;
-  return names
-    .map(evidencePlace)
-    .filter((place) => place !== null)
-    .sort(comparePlaces);
+  return names === null ? null : evidencePlaces(names);
 };
 
 export interface EvidenceFinding {

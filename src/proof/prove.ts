@@ -34,6 +34,7 @@ import {
   type PhaseTime,
   type ProofResult,
   type ResultFacts,
+  type WriteDelay,
 } from './rules/result.ts';
 import { containProof, localErrorOf, memberOf } from './inputs.ts';
 import type { LocalObservation } from '../ports/identity.ts';
@@ -73,11 +74,27 @@ export const prove = (input: ProofInput): Promise<ProofResult> =>
 
 const holdersIn = ({ locks }: Progress): number[] => locks.map(({ holder }) => holder);
 
+/**
+ * Root measures each delay on its own clock, from its announcement of the writes to the reader's
+ * message. A reader cannot time it: if its client is late, the announcement is equally late.
+ */
+const delaysIn = (
+  { locks }: Progress,
+  announcedAtMs: number,
+  receivedAtMs: readonly number[],
+): WriteDelay[] =>
+  locks.map(({ holder, successor: reader }) => ({
+    holder,
+    reader,
+    ms: Math.round((receivedAtMs[reader] ?? announcedAtMs) - announcedAtMs),
+  }));
+
 class ProofRun {
   readonly #steps: ProofSteps;
   readonly #input: ProofInput;
   readonly #startMs: number;
   readonly #phases: PhaseTime[] = [];
+  #delays: readonly WriteDelay[] | null = null;
 
   constructor(input: ProofInput) {
     this.#input = input;
@@ -117,6 +134,8 @@ class ProofRun {
       const admitted = admitPhase(progress, phase, exchanged.payloads);
       if (!admitted.ok) return this.#refusedAt(phase, progress, admitted.error);
       progress = admitted.progress;
+      if (phase === 'reacquired' && exchanged.receivedAtMs !== undefined)
+        this.#delays = delaysIn(progress, localStartMs, exchanged.receivedAtMs);
       this.#logPassed(phase, progress);
     }
     return this.#commit(progress);
@@ -202,6 +221,7 @@ class ProofRun {
       generation,
       capability: inputs.capability,
       phases: this.#phases,
+      ...(this.#delays === null ? {} : { delays: this.#delays }),
       elapsedMs: clock.now() - this.#startMs,
     };
   }

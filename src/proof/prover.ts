@@ -23,6 +23,7 @@ import { failedAtFirst, renewalMetrics, renewalOf, renewalTiming } from './rules
 import { withLikelyCause, type HostFacts } from '../mounts/mount-findings.ts';
 import { failedResult, type ProofResult } from './rules/result.ts';
 import { boundedBy, describe, mustPropagate } from '../ports/containment.ts';
+import { DelayStore } from './delays.ts';
 import { EvidenceStore, exchangeFacts } from './evidence.ts';
 import { makeExchange, observedExchange } from '../members/exchange.ts';
 import { prove } from './prove.ts';
@@ -30,6 +31,7 @@ import { noFiles, type ProvedFiles } from './descriptors.ts';
 import { shutdownStep, type ViewMembership } from '../members/membership.ts';
 import { createNonceFiles, type NonceFiles } from './nonce-files.ts';
 import { largeViewPollMsOf } from '../members/pace.ts';
+import { pollMsForViewSize } from '../members/rules/pace.ts';
 import { Renewal } from './renewal.ts';
 import { reachOf } from './reach.ts';
 import { measureVisibility } from './visibility.ts';
@@ -75,6 +77,9 @@ export interface ProverContext {
  */
 const RENEWAL_SLEEP_FRACTION = 1 / 100;
 
+/** The longest wait for the file of a proof's delays. A failing master has no more for its evidence. */
+const DELAYS_STORE_MS = 800;
+
 export class Prover {
   private readonly context: ProverContext;
   private first: ProofResult | null = null;
@@ -89,10 +94,12 @@ export class Prover {
   private known: ReadonlyMap<number, HostFacts> = new Map();
   private measured: Visibility | null = null;
   private evidence: EvidenceStore | null = null;
+  private readonly delays: DelayStore;
 
   constructor(context: ProverContext) {
     this.context = context;
     this.proved = context.proved ?? noFiles();
+    this.delays = new DelayStore(context.membership.ports.directory, context.membership.view);
   }
 
   /** The result of the last completed generation, or null. */
@@ -227,7 +234,7 @@ export class Prover {
         random,
         exchange: () => this.exchange(options.clusterTimeoutMs + VISIBILITY_DEADLINE_MS),
       });
-    await this.storeEvidence(result, this.measured);
+    await Promise.all([this.storeEvidence(result, this.measured), this.storeDelays(result)]);
     return result;
   }
 
@@ -328,6 +335,22 @@ export class Prover {
     const storeMs = result.generation === 0n ? clusterTimeoutMs : this.generationMs;
     const bounded = boundedBy(ports.clock, ports.clock.now() + storeMs);
     await bounded('storing the evidence', () => evidence.store(result, visibility));
+  }
+
+  private async storeDelays(result: ProofResult): Promise<void> {
+    if (result.delays === undefined) return;
+    const { membership } = this.context;
+    const { clock } = membership.ports;
+    const renewalDeadlineMs = this.generationMs;
+    const sleepMs = RENEWAL_SLEEP_FRACTION * renewalDeadlineMs;
+    const largeViewMs = pollMsForViewSize(membership.view.members.length, null);
+    const timing = { renewalDeadlineMs, pollMs: Math.max(sleepMs, largeViewMs) };
+    const bounded = boundedBy(clock, clock.now() + DELAYS_STORE_MS);
+    try {
+      await bounded('storing the delays', () => this.delays.store(result, timing));
+    } catch (error) {
+      if (mustPropagate(error)) throw error;
+    }
   }
 
   /** Enables renewals, if the lock was verified across clients and renewal is on. */
@@ -491,6 +514,6 @@ export class Prover {
       transcript: result.transcript,
       elapsedMs: result.elapsedMs,
     });
-    await this.storeEvidence(result, null);
+    await Promise.all([this.storeEvidence(result, null), this.storeDelays(result)]);
   }
 }

@@ -93,6 +93,8 @@ export const layout = {
   evidences: (epoch: string): SharedPath => `epochs/${epoch}/evidence`,
   /** `name` includes the view, because generations restart at 0 in each. */
   evidence: (epoch: string, name: string): SharedPath => `epochs/${epoch}/evidence/${name}`,
+  /** Its files have the names of the evidence. */
+  proofDelays: (epoch: string): SharedPath => `epochs/${epoch}/derived/delays`,
   litmus: (epoch: string): SharedPath => `epochs/${epoch}/litmus`,
   ledger: (epoch: string): SharedPath => `epochs/${epoch}/ledger`,
   shard: (epoch: string, shard: number): SharedPath => `epochs/${epoch}/ledger/${shard}`,

@@ -117,6 +117,8 @@ const metricsOf = (facts: MetricsFacts): readonly Metric[] => {
   ];
 };
 
+const rounded = (seconds: number): number => Math.round(seconds * 1000) / 1000;
+
 const renewalMetrics = ({ figures: { renewals } }: MetricsFacts): readonly Metric[] => {
   if (renewals === undefined) return [];
   const { generation, attempts, successes, failures, lastFailure } = renewals;
@@ -144,12 +146,12 @@ const renewalMetrics = ({ figures: { renewals } }: MetricsFacts): readonly Metri
     {
       name: 'flockstep_renewal_seconds_total',
       help: 'Time that all renewals took.',
-      samples: one(renewals.totalSeconds),
+      samples: one(rounded(renewals.totalSeconds)),
     },
     {
       name: 'flockstep_renewal_last_duration_seconds',
       help: 'Time that the last renewal took.',
-      samples: one(renewals.lastSeconds === 0 ? null : renewals.lastSeconds),
+      samples: one(renewals.lastSeconds === 0 ? null : rounded(renewals.lastSeconds)),
     },
     {
       name: 'flockstep_renewal_last_failure_info',

@@ -9,13 +9,18 @@ import { describeCause, type JobArguments } from './why.ts';
 
 const COLUMNS = 79;
 
+const rankOf = (cause: Cause): number | null => {
+  if (cause.kind === 'slow-client') return cause.clients[0]?.rank ?? null;
+  return 'master' in cause ? cause.master.rank : 'note' in cause ? cause.note.rank : null;
+};
+
 const causeRecord = (cause: Cause, place: JobArguments): Why['causes'][number] => {
   const { text, remedy } = describeCause(cause, place);
   return {
     cause: cause.kind,
     text: text.replaceAll(/[0-9a-f]{32,}/g, (id) => `${id.slice(0, 8)}…`),
     remedy,
-    master: 'master' in cause ? cause.master.rank : 'note' in cause ? cause.note.rank : null,
+    master: rankOf(cause),
     item: 'item' in cause ? cause.item.name : null,
   };
 };

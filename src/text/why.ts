@@ -1,5 +1,12 @@
 /** Puts each cause of job/rules/why.ts into words: what was observed, and what to do. */
-import type { AbsentHost, Cause, MasterFacts, NoteFacts } from '../job/rules/why.ts';
+import {
+  isFatal,
+  type AbsentHost,
+  type Cause,
+  type MasterFacts,
+  type NoteFacts,
+} from '../job/rules/why.ts';
+import { ERRORS, knownCode } from '../records/errors.ts';
 import { leftText } from '../records/time-left.ts';
 import { duration, plural, shellWords } from '../words/words.ts';
 
@@ -50,13 +57,14 @@ const goneText = ([first, ...others]: readonly MasterFacts[]): string => {
 
 const HOSTS_NAMED = 8;
 
-const hostList = (hosts: readonly AbsentHost[]): string =>
+const someOf = (names: readonly string[]): string =>
   [
-    ...hosts
-      .slice(0, HOSTS_NAMED)
-      .map((it) => `${it.host} (pid ${it.pid}, ${seconds(it.agoMs)} ago)`),
-    ...(hosts.length > HOSTS_NAMED ? [`and ${hosts.length - HOSTS_NAMED} more`] : []),
+    ...names.slice(0, HOSTS_NAMED),
+    ...(names.length > HOSTS_NAMED ? [`and ${names.length - HOSTS_NAMED} more`] : []),
   ].join(', ');
+
+const hostList = (hosts: readonly AbsentHost[]): string =>
+  someOf(hosts.map((it) => `${it.host} (pid ${it.pid}, ${seconds(it.agoMs)} ago)`));
 
 /** The last note of a run that has finished. Items may have been added since. */
 export const NOTHING_LEFT = 'nothing is left';
@@ -77,6 +85,51 @@ export interface JobArguments {
 const command = (...words: readonly string[]): string =>
   `\`${shellWords(['flockstep', ...words])}\``;
 
+/** The cause and the remedy of a run that a failure has ended; null if it only has to be resumed. */
+const failureOf = (
+  { code, said, failedProof }: Of<'nobody-works'>,
+  { dir }: JobArguments,
+): CauseText | null => {
+  if (failedProof === undefined && !isFatal(code)) return null;
+  const { exitCode, remedy } = ERRORS[knownCode(code)];
+  if (failedProof === undefined)
+    return { text: `A master ended with exit status ${exitCode}: ${said} [${code}].`, remedy };
+  const { generation, hosts } = failedProof;
+  const when = generation === '0' ? 'when the masters met' : `in renewal ${generation}`;
+  const cause = said.replace(/^.*?proving the lock again failed[^:]*: /, '');
+  return {
+    text:
+      `The run ended with exit status ${exitCode}, because the proof of the lock failed ${when}: ` +
+      `${cause} [${code}].`,
+    remedy:
+      `Remove this cause first, or the proof fails again. ${command('doctor', dir)} checks ` +
+      `the mount of a host (${someOf(hosts)}), and ${command('qualify')} tests the lock between ` +
+      'hosts. Then run the same command again: it goes on where it was.',
+  };
+};
+
+const slowClientText = ({ clients, masters, areAll, deadlineMs }: Of<'slow-client'>): CauseText => {
+  const hostOf = (rank: number): string => masters[rank]?.host ?? '?';
+  const each = clients.map(({ rank, ms, beforeMs }) => {
+    const before = beforeMs === null ? '' : `, earlier ${beforeMs} ms`;
+    return `${hostOf(rank)} (master ${rank}) ${ms} ms${before}`;
+  });
+  const hosts = [
+    ...new Set([...clients.map(({ rank }) => rank), ...(areAll ? [0] : [])].map(hostOf)),
+  ];
+  return {
+    text: [
+      `${clients.length === 1 ? 'A client is' : 'Clients are'} slow to see what others write.`,
+      `In the last proof of the lock, confirming a write took: ${someOf(each)}.`,
+      ...(areAll
+        ? [`Master 0 on ${hostOf(0)} measures this, so it or the file server may be the slow one.`]
+        : []),
+      `Results wait if a renewal takes more than ${seconds(deadlineMs)}.`,
+    ].join(' '),
+    remedy: `Look at the load, the network and the mount of ${someOf(hosts)}.`,
+  };
+};
+
 const SENTENCES: {
   readonly [K in Cause['kind']]: (cause: Of<K>, place: JobArguments) => CauseText;
 } = {
@@ -94,17 +147,21 @@ const SENTENCES: {
     ].join(' '),
     remedy: 'Make room. If the job has ended, run the same command again.',
   }),
-  'nobody-works': ({ left, code, said, gone, isCutShort }) => ({
-    text: [
-      left === 0 ? 'Nobody works on it.' : `Nobody works on it; ${plural(left, 'item')} left.`,
-      ...(isCutShort ? ['It was still looking for inputs: new ones are not taken.'] : []),
-      ...(gone.length === 0 ? [] : [goneText(gone)]),
-      ...((said === '' && gone.length > 0) || (said === NOTHING_LEFT && left > 0)
-        ? []
-        : [lastMessage(said, code)]),
-    ].join(' '),
-    remedy: 'Run the same command again: it goes on where it was.',
-  }),
+  'nobody-works': (cause, place) => {
+    const { left, code, said, gone, isCutShort } = cause;
+    const failure = failureOf(cause, place);
+    const isSaidMoot = (said === '' && gone.length > 0) || (said === NOTHING_LEFT && left > 0);
+    return {
+      text: [
+        ...(failure === null ? [] : [failure.text]),
+        left === 0 ? 'Nobody works on it.' : `Nobody works on it; ${plural(left, 'item')} left.`,
+        ...(isCutShort ? ['It was still looking for inputs: new ones are not taken.'] : []),
+        ...(gone.length === 0 ? [] : [goneText(gone)]),
+        ...(isSaidMoot || failure !== null ? [] : [lastMessage(said, code)]),
+      ].join(' '),
+      remedy: failure?.remedy ?? 'Run the same command again: it goes on where it was.',
+    };
+  },
   'masters-missing': ({ arrived, size }) => ({
     text: `It waits for masters: ${arrived} of ${size} have come.`,
     remedy: 'See whether the others were started, and name the same directory (--dir, --output).',
@@ -163,6 +220,7 @@ const SENTENCES: {
             `${seconds(proof.elapsedMs)} between ${plural(proof.clients, 'host')}.`,
           remedy: 'A larger --renew-interval proves it less often.',
         },
+  'slow-client': slowClientText,
   'failing-host': ({ master, isOnly }) => ({
     text: [
       `All commands of master ${master.rank} on ${master.host} fail at once`,

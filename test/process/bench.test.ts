@@ -95,6 +95,17 @@ test('the shortest benchmark of a group has a time for each operation, or names 
   if (mpi === null) t.skip(group?.skipped.join());
 });
 
+test('the shortest benchmark of renewals has their cost, and the time until a broken lock ends the job', async (t) => {
+  const json = join(temporaryDirectory(t), 'result.json');
+  await run(process.execPath, [main, '--short', '--only', 'renewal', '--json', json]);
+
+  const { renewal } = JSON.parse(readFileSync(json, 'utf8')) as BenchRecord;
+  const { masters, lockAttempts, ...times } = renewal?.rows[0] ?? assert.fail('it has no row');
+  // Each takes its own lock, tries the other's, takes a free one, and takes the other's after its release.
+  assert.deepEqual([masters, lockAttempts], [2, 8]);
+  assert.equal(Object.values(times).filter((ms) => ms > 0).length, 4, JSON.stringify(times));
+});
+
 // This one boots three kernels.
 if (isLong)
   test('the benchmark of NFS requests counts each phase on both clients, or names what is skipped', async (t) => {
@@ -114,7 +125,7 @@ test('a part that is not there is refused in one line that names those that are'
     assert.equal(code, 2);
     assert.equal(
       stderr,
-      'bench: there is no part control; there are items, files, space, idle, busy, python, resume, pipeline, open, done, group, operations\n',
+      'bench: there is no part control; there are items, files, space, idle, busy, python, resume, pipeline, open, done, group, operations, renewal\n',
     );
     return true;
   });

@@ -9,7 +9,7 @@ import { projectRoot } from './files.ts';
 
 /** Change a digest only after reading the schema's diff: a published field is a promise. */
 const PUBLISHED: Readonly<Record<string, string>> = {
-  'agent-message': '388f0b58fe2847f9f0eb3f7fdd4cdd941c959f4f83a8c8dad4c79dff7b8d4a57',
+  'agent-message': 'a868d355fc0e3266cf409152b379c6bee4440d1bed2159cb06356f47f75c618b',
   'agent-request': '07a07e7bfee0ee0aa7a881432c4b1448671788f8bddb36298c4d6f256096c9a1',
   'packed-header': '35d7fd671c94082eb94baac01f4c88c2ebcf7d9ecd28374dd41cbcbf76892114',
   report: 'b817ef23fe0539ca4b0d796f6c65d262ec737a61b8c62b1c65e7b9c69325bf1d',

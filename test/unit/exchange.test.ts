@@ -20,7 +20,7 @@ describe('an exchange', () => {
       for (const told of await Promise.all(
         masters.map(({ exchange }, rank) => exchange(phase, word(rank, phase))),
       ))
-        assert.deepEqual(told, ok(phase, 3));
+        assert.deepEqual(told.ok && { ok: true, payloads: told.payloads }, ok(phase, 3));
   });
 
   it('keeps the decision before beside a failure, for who has not taken it', async (test) => {

@@ -56,6 +56,24 @@ const long = { name: 'big', word: 'big', rank: 0, host: 'alpha', runsMs: 3_600_0
 const delayed = { name: 'a', word: 'a', reason: 'exit status 75', delayMs: 600_000, leftMs: null };
 const silent = { isAlive: false, silentMs: 12_000 };
 
+/** Proofs of three clients, newest first, each with the delays of ranks 0 to 2. */
+const delaysOf = (...proofs: readonly (readonly number[])[]) =>
+  proofs.map((all) => ({
+    renewalDeadlineMs: 10_000,
+    pollMs: 100,
+    delays: all.map((ms, reader) => ({ holder: (reader + 2) % 3, reader, ms })),
+  }));
+const THREE = ['alpha', 'beta', 'gamma'].map((host, rank) => master(rank, { host }));
+const FAILED = [master(0, { isAlive: false, lifecycle: 'failed' })];
+const BROKEN_LOCK = {
+  masters: FAILED,
+  failedProof: { generation: '2', hosts: ['alpha', 'beta'] },
+  abort: {
+    ...{ rank: 1, code: 'E_CONTROL' },
+    text: 'proving the lock again failed (renewal 2): master 1 excluded failed: got the lock',
+  },
+};
+
 const SITUATIONS: readonly [string, WhyFacts, readonly string[]][] = [
   ['all is well', seen(), ['goes-well']],
   [
@@ -185,6 +203,31 @@ const SITUATIONS: readonly [string, WhyFacts, readonly string[]][] = [
     ['slow-proof'],
   ],
   ['proofs are slow', seen({ proof: { elapsedMs: 9_000, clients: 3, error: '' } }), ['slow-proof']],
+  [
+    'a client has become slow',
+    seen({ masters: THREE, delays: delaysOf([1, 100, 900], [1, 100, 110]) }),
+    ['goes-well', 'slow-client'],
+  ],
+  [
+    'a slow client explains a slow proof',
+    seen({
+      masters: THREE,
+      delays: delaysOf([1, 100, 900]),
+      proof: { elapsedMs: 9_000, clients: 3, error: '' },
+    }),
+    ['slow-client', 'slow-proof'],
+  ],
+  [
+    'a client is quick again',
+    seen({ masters: THREE, delays: delaysOf([1, 100, 300], [1, 100, 900]) }),
+    ['goes-well'],
+  ],
+  ['a failed proof has ended the run', seen(BROKEN_LOCK), ['nobody-works']],
+  [
+    'a group without items is not finished if its lock has failed',
+    seen({ ...BROKEN_LOCK, items: items({ items: 0, pending: 0, leased: 0, done: 0 }) }),
+    ['nobody-works'],
+  ],
   ['reads are slow', seen({}, { readMs: 200 }), ['slow-files']],
   [
     'nobody works on it',
@@ -252,6 +295,37 @@ test('a killed job names the process that is gone', (t) => {
   assert.match(text, /\(pid 10\)/);
   golden(t, text);
   assert.doesNotMatch(text, /No master has left word/);
+});
+
+const textsOf = (more: Partial<JobDiagnosis>): string =>
+  causesOf(seen(more))
+    .slice(-1)
+    .flatMap((cause) => Object.values(describeCause(cause, PLACE)))
+    .join('\n');
+
+test('after exit status 70 the cause comes first, and running again last', () => {
+  assert.match(
+    textsOf(BROKEN_LOCK),
+    /^The run ended with exit status 70, because the proof of the lock failed in renewal 2: master 1 excluded failed: got the lock \[E_CONTROL].*\nRemove this cause first.*doctor.*alpha, beta.*Then run/,
+  );
+  const bug = { rank: 0, code: 'E_INVARIANT', text: 'a check failed' };
+  assert.match(
+    textsOf({ ...BROKEN_LOCK, abort: bug }),
+    /^A master ended with exit status 70: a check failed .*\n.*report the bug/,
+  );
+  const stop = { rank: 0, code: 'E_MEMBER_LOST', text: 'master 1 is silent' };
+  assert.match(textsOf({ ...BROKEN_LOCK, abort: stop }), /\nRun the same command again/);
+});
+
+test('a slow client is named alone only if another one is quick', () => {
+  const one = textsOf({
+    masters: THREE,
+    delays: delaysOf([1, 100, 900], [1, 90, 800], [1, 90, 110]),
+  });
+  assert.match(one, /gamma \(master 2\) 900 ms, earlier 110 ms\..*\n.* of gamma\.$/);
+  assert.doesNotMatch(one, /alpha|beta/);
+  const all = textsOf({ masters: THREE, delays: delaysOf([1, 800, 900]) });
+  assert.match(all, /Master 0 on alpha measures this.*\n.* of gamma, beta, alpha\.$/);
 });
 
 test('the time left follows from the rate', (t) => {

@@ -7,6 +7,8 @@
  * missing.
  */
 import type { LedgerCounts } from '../../records/items/item.ts';
+import { ERRORS, knownCode } from '../../records/errors.ts';
+import { slowClientsOf, type MeasuredDelays, type SlowClients } from './slow-clients.ts';
 import { hasEnded } from '../../members/rules/register.ts';
 
 /** State of a master's process; `unknown` if it runs on another host or may not be inspected. */
@@ -84,6 +86,12 @@ export interface ProofFacts {
   readonly error: string;
 }
 
+export interface FailedProof {
+  readonly generation: string;
+  /** The distinct hosts of its masters. */
+  readonly hosts: readonly string[];
+}
+
 export interface FreeSpace {
   readonly path: string;
   readonly freeBytes: number;
@@ -115,6 +123,10 @@ export interface JobDiagnosis {
   /** Newest first. */
   readonly notes: readonly NoteFacts[];
   readonly proof: ProofFacts | null;
+  /** Of the recent proofs of the latest view, newest first. */
+  readonly delays?: readonly MeasuredDelays[];
+  /** Present if the last proof of the latest view has failed. */
+  readonly failedProof?: FailedProof;
   readonly abort: { readonly rank: number; readonly code: string; readonly text: string } | null;
 }
 
@@ -148,6 +160,8 @@ export type Cause =
       /** Masters whose process is gone although their register does not say that they ended. */
       readonly gone: readonly MasterFacts[];
       readonly isCutShort: boolean;
+      /** Present if this proof has ended the run. */
+      readonly failedProof?: FailedProof;
     }
   | { readonly kind: 'masters-missing'; readonly arrived: number; readonly size: number }
   | { readonly kind: 'earlier-run'; readonly arrived: number }
@@ -159,6 +173,7 @@ export type Cause =
       readonly proof: ProofFacts | null;
       readonly forMs: number | null;
     }
+  | ({ readonly kind: 'slow-client'; readonly masters: readonly MasterFacts[] } & SlowClients)
   | { readonly kind: 'failing-host'; readonly master: MasterFacts; readonly isOnly: boolean }
   | {
       readonly kind: 'long-item';
@@ -267,12 +282,22 @@ const silentMasters = ({ masters, memberTtlMs }: JobDiagnosis): Cause[] =>
 
 const NEVER_STARTED = { left: 0, code: '', said: '', gone: [], isCutShort: false };
 
+/** Whether an error ends a run with 70. Running again does not remove its cause. */
+export const isFatal = (code: string): boolean =>
+  code !== '' && ERRORS[knownCode(code)].exitCode === ERRORS.E_CONTROL.exitCode;
+
+/** With any other code, the failed proof was a timeout that the run has survived. */
+const PROOF_CODES: ReadonlySet<string> = new Set(['E_CONTROL', 'E_LOCK', 'E_NOT_QUALIFIED']);
+
 const noLiveMaster = (job: JobDiagnosis, left: number): Cause => {
   const ended = job.notes.find(({ kind }) => kind === 'ended');
   const failed = job.masters.find(({ failure }) => failure !== null)?.failure;
   const { code = '', text = '' } = job.abort ?? failed ?? ended ?? {};
   const gone = job.masters.filter((master) => master.process === 'absent' && !hasEnded(master));
-  return { kind: 'nobody-works', left, code, said: text, gone, isCutShort: job.isCutShort };
+  const { isCutShort, failedProof } = job;
+  const isOfProof = failedProof !== undefined && PROOF_CODES.has(code);
+  const cause = { kind: 'nobody-works', left, code, said: text, gone, isCutShort } as const;
+  return isOfProof ? { ...cause, failedProof } : cause;
 };
 
 const lateCalls = (notes: readonly NoteFacts[]): Cause[] => {
@@ -301,6 +326,11 @@ const slowProofs = ({ proof }: JobDiagnosis): Cause[] =>
   proof !== null && proof.isFirst !== true && proof.elapsedMs >= SLOW_PROOF_MS
     ? [{ kind: 'slow-proof', proof, forMs: null }]
     : [];
+
+const slowClients = ({ delays = [], masters }: JobDiagnosis): Cause[] => {
+  const slow = slowClientsOf(delays);
+  return slow === null ? [] : [{ kind: 'slow-client', masters, ...slow }];
+};
 
 const failingHosts = ({ masters }: JobDiagnosis): Cause[] => {
   const alive = masters.filter(({ isAlive }) => isAlive);
@@ -368,13 +398,15 @@ const causesWhileRunning = (facts: WhyFacts, job: JobDiagnosis): Cause[] => {
   const silent = silentMasters(job);
   const isSure = ({ kind }: Cause): boolean => kind !== 'silent-master';
   const proof = firstProof(job);
+  const slow = proof.length === 0 ? slowProofs(job) : [];
   const troubles = [
     ...silent.filter(isSure),
     ...proof,
     ...lateCalls(job.notes),
     // These come after the late calls, which may explain the silence.
     ...silent.filter((cause) => !isSure(cause)),
-    ...(proof.length === 0 ? slowProofs(job) : []),
+    // A slow client explains a slow proof. Otherwise it does not hold up the job, and comes later.
+    ...(slow.length > 0 ? [...slowClients(job), ...slow] : []),
     ...failingHosts(job),
     ...stops(job),
     ...pauses(job, job.running.length),
@@ -384,7 +416,8 @@ const causesWhileRunning = (facts: WhyFacts, job: JobDiagnosis): Cause[] => {
       ? [{ kind: 'slow-files' as const, readMs: facts.readMs }]
       : []),
   ];
-  return [...(troubles.length > 0 ? troubles : [untroubled(job)]), ...absences(job)];
+  const main = troubles.length > 0 ? troubles : [untroubled(job)];
+  return [...main, ...(slow.length > 0 ? [] : slowClients(job)), ...absences(job)];
 };
 
 /** Returns at least one cause, the main one first. */
@@ -394,7 +427,9 @@ export const causesOf = (facts: WhyFacts): readonly Cause[] => {
   if (job === null) return first.length > 0 ? first : [{ kind: 'nobody-works', ...NEVER_STARTED }];
   const { items, masters } = job;
   if (masters.some(({ isAlive }) => isAlive)) return [...first, ...causesWhileRunning(facts, job)];
-  const isOver = items !== null && openCount(items) === 0 && !job.isCutShort;
+  // The programs of a group may have no items at all, so their failure is not a finished job.
+  const isAborted = isFatal(job.abort?.code ?? '');
+  const isOver = items !== null && openCount(items) === 0 && !job.isCutShort && !isAborted;
   if (isOver && arrivals(facts).length === 0)
     return [{ kind: 'finished', done: items.done - (items.earlier ?? 0), failed: items.failed }];
   const asleep = silentMasters(job).filter(({ kind }) => kind !== 'dead-master');
@@ -406,6 +441,7 @@ export const causesOf = (facts: WhyFacts): readonly Cause[] => {
   return [
     ...asleep,
     ...(mayGoOn ? [] : [noLiveMaster(job, items === null ? 0 : items.pending + items.leased)]),
+    ...(isAborted ? slowClients(job) : []),
     ...pauses(job),
     ...absences(job),
   ];

@@ -28,12 +28,15 @@ import { findJobOver, portsOf, type JobReader } from '../open.ts';
 import type { JobPlace } from '../locate.ts';
 import { commandsOf, notesOf, type RecentCommands } from './logs.ts';
 import { arrivedMasters, isGoneHere, masterFacts, watchMembers } from './masters.ts';
+import { recentDelays } from '../../proof/delays.ts';
 import { readState, type JobState } from '../state.ts';
 
 const READS = 9;
 /** The logs of at most this many masters are read, starting with those that hold the most items. */
 const LOGS_MAX = 64;
 const NOTES_KEPT = 200;
+/** Above 64 clients they take turns, so a client's last delay may be several proofs old. */
+const PROOFS_READ = 16;
 
 export interface Diagnosis {
   /** Coordination directory. */
@@ -131,6 +134,12 @@ const delayedItem = (survey: LeaseSurvey | null): { delayed?: DelayedItem } => {
   return {};
 };
 
+const failedProofOf = ({ view, proof }: JobState): Pick<JobDiagnosis, 'failedProof'> => {
+  if (proof === null || proof.clean || proof.view !== view.view) return {};
+  const hosts = [...new Set(view.members.map(({ host }) => printable(host)))];
+  return { failedProof: { generation: proof.generation, hosts } };
+};
+
 const jobFacts = async (job: JobReader, onStep: OnStep): Promise<JobDiagnosis> => {
   const { directory, view } = job;
   const watched = await watchMembers(job);
@@ -168,6 +177,8 @@ const jobFacts = async (job: JobReader, onStep: OnStep): Promise<JobDiagnosis> =
       isFirst: proof.generation === '0',
       error: printable(proof.error),
     },
+    delays: recentDelays(directory, view, PROOFS_READ),
+    ...failedProofOf(state),
     abort: abort && { rank: abort.rank, code: abort.code, text: printable(abort.text) },
   };
 };

@@ -339,6 +339,13 @@ export const evidencePlace = (name: string): EvidencePlace | null => {
   return { view: Number(match[1]), generation: BigInt(match[2] ?? '0') };
 };
 
+/** The places of the evidence files among `names`, in order. */
+export const evidencePlaces = (names: readonly string[]): EvidencePlace[] =>
+  names
+    .map(evidencePlace)
+    .filter((place) => place !== null)
+    .sort(comparePlaces);
+
 /**
  * The inconsistencies among the records of one epoch, given in order. Each must match its file name
  * and the epoch. Within a view, none may follow a failed one, and none may be missing except after

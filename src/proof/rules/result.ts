@@ -178,6 +178,13 @@ export interface PhaseTime {
   readonly elapsedMs: number;
 }
 
+/** How long the next holder of a lock took to see what its holder had written [P-109]. */
+export interface WriteDelay {
+  readonly holder: number;
+  readonly reader: number;
+  readonly ms: number;
+}
+
 /**
  * The result of a proof. It has one of three forms: clean and verified; clean and unverified,
  * because there is only one client; or not clean, with the error and the counts reached.
@@ -193,6 +200,8 @@ export interface ProofResult extends Evidence {
   readonly transcript: string;
   readonly error: string;
   readonly phases: readonly PhaseTime[];
+  /** Only on root, and only if the proof got that far. */
+  readonly delays?: readonly WriteDelay[];
   readonly elapsedMs: number;
 }
 
@@ -202,6 +211,7 @@ export interface ResultFacts {
   readonly generation: Generation;
   readonly capability: Capability | null;
   readonly phases: readonly PhaseTime[];
+  readonly delays?: readonly WriteDelay[];
   readonly elapsedMs: number;
 }
 

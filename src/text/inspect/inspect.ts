@@ -67,6 +67,7 @@ import {
   describeNonce,
   describeOverview,
   describeProof,
+  describeProofDelays,
   describeRegister,
   describeResult,
   describeRoster,
@@ -97,6 +98,7 @@ import {
 } from '../../records/inspection.ts';
 import { plural, printable } from '../../words/words.ts';
 import { readableVersions } from '../../records/legacy/versions.ts';
+import { PROOF_DELAYS } from '../../records/generated/proof-delays.ts';
 import { CALL } from '../../records/generated/call.ts';
 import { REPLY } from '../../records/generated/reply.ts';
 import { CALL_COMMIT } from '../../records/generated/call-commit.ts';
@@ -199,6 +201,7 @@ const ROWS: ReadonlyMap<string, Row> = new Map<string, Row>([
   ...sealed('transaction', TRANSACTION, describeTransaction, TRANSACTION_BYTES_MAX),
   ...sealed('endings of a ledger segment', ENDINGS, describeEndings, TRANSACTION_BYTES_MAX),
   ...sealed('evidence', EVIDENCE, describeEvidence, EVIDENCE_BYTES_MAX),
+  ...sealed('delays of a proof', PROOF_DELAYS, describeProofDelays),
   ...sealed('result', RESULT, describeResult, RESULT_BYTES_MAX),
   ...sealed('life of a journal', CALL_LIFE, describeLife),
   // The schema of a journal segment is that of its first line.

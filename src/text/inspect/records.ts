@@ -30,6 +30,7 @@ import {
   type View,
 } from '../../records/record-kinds.ts';
 import type { Nonce } from '../../records/generated/nonce.ts';
+import type { ProofDelays } from '../../records/generated/proof-delays.ts';
 import type { Result } from '../../records/result.ts';
 import { viewFault } from '../../members/rules/view.ts';
 import { bellFacts } from '../../calls/index.ts';
@@ -266,6 +267,14 @@ export const describeEvidence = (evidence: Evidence): Description => {
   if (evidence.clean) return described;
   return { ...described, verdict: 'the record is intact: the lock was NOT proved' };
 };
+
+export const describeProofDelays = ({ view, generation, delays }: ProofDelays): Description =>
+  description(
+    `generation ${generation} of view ${view}, on the clock of rank 0`,
+    delays.map(({ holder, reader, ms }) =>
+      fact(`rank ${reader}`, `confirmed the write of rank ${holder} after ${ms} ms`),
+    ),
+  );
 
 const endOf = ({ exitStatus, signal, timedOut }: Result): string => {
   if (timedOut) return 'timed out';
