@@ -38,8 +38,7 @@ export interface FileCalls {
   readonly link: (source: Path, target: Path) => Promise<void>;
   readonly symlink: (target: Path, path: Path) => Promise<void>;
   readonly chmod: (path: Path, mode: number) => Promise<void>;
-  /** The times are in seconds. */
-  readonly utimes: (path: Path, accessed: number, modified: number) => Promise<void>;
+  readonly utimes: (path: Path, accessed: fs.TimeLike, modified: fs.TimeLike) => Promise<void>;
 }
 
 const BIGINT = { bigint: true } as const;

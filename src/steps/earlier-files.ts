@@ -1,12 +1,20 @@
-/** Says why an item cannot have the stored files of an earlier result, and how to remake them. */
-import { join } from 'node:path';
+/** Finds the stored files of an earlier result, or says why an item cannot have them and how to remake them. */
+import { basename, join } from 'node:path';
+import { cachedInputStatus } from '../fs/file-stamp.ts';
+import { callsForInput } from '../fs/input-calls.ts';
+import { readWholeFile } from '../fs/read.ts';
 import { findJob } from '../job/open.ts';
+import type { ResultRecords } from '../job/results/records.ts';
 import { contentsOf } from '../job/store/contents.ts';
 import { faultOfFile } from '../job/store/damage.ts';
 import { Losses } from '../job/store/losses.ts';
 import { remakeAdvice } from '../job/store/remake-line.ts';
 import { TO_REMAKE, type Loss } from '../ports/store.ts';
-import type { Result } from '../records/result.ts';
+import { contentDigest } from '../records/content.ts';
+import { HOST_PATH_BYTES_MAX } from '../records/limits.ts';
+import { outputLayout } from '../records/output-layout.ts';
+import { stagedOf, type Result } from '../records/result.ts';
+import type { LinkTargets } from './output.ts';
 import type { EarlierJob } from './step.ts';
 
 /** A file of a result that ended so long ago is visible on every host, unless it is gone. */
@@ -33,9 +41,37 @@ export const lossText = async (
   return withRemakeAdvice(text, job, loss.state);
 };
 
-/** The targets of links are part of what identifies a result, so they are checked before that is decided. */
-export const hasWholeLinks = async (record: Result, output: string): Promise<boolean> => {
-  for (const { path, link } of contentsOf(record, output))
-    if (link === true && (await faultOfFile(join(output, path))) !== null) return false;
+/** Null unless the stored file is intact and of at most `maxBytes`. `faultOfFile` then tells why. */
+export const readStored = async (path: string, maxBytes: number): Promise<Buffer | null> => {
+  const bytes = await readWholeFile(path, maxBytes, await callsForInput(path)).catch(() => null);
+  if (bytes === null || contentDigest(bytes) !== basename(path)) return null;
+  return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
+};
+
+/** The targets of links are part of what identifies a result. Null if one of them is not intact. */
+export const readLinkTargets = async (
+  record: Result,
+  output: string,
+): Promise<LinkTargets | null> => {
+  const targets = new Map<string, Buffer>();
+  for (const { path, link } of contentsOf(record, output)) {
+    if (link !== true) continue;
+    const stored = join(output, path);
+    const target = await readStored(stored, HOST_PATH_BYTES_MAX);
+    if (target !== null) targets.set(stored, target);
+    else if ((await faultOfFile(stored)) !== null) return null;
+  }
+  return targets;
+};
+
+/** Like `isPublished` of the records, which blocks and is asked only about a file that seems absent. */
+export const hasItsFiles = async (
+  records: ResultRecords,
+  record: Result,
+  output: string,
+): Promise<boolean> => {
+  for (const { sha256 } of stagedOf(record))
+    if ((await cachedInputStatus(join(output, outputLayout.file(sha256)))) === null)
+      return records.isPublished(record);
   return true;
 };

@@ -1,6 +1,7 @@
 /** The ended items of one earlier job. A poll reads what is new, and each result once. */
 import { MISSING_MS } from '../allocations/rules/queue-plan.ts';
 import { yieldIfDue } from '../fs/listing.ts';
+import { overlapping } from '../inputs/files/overlapping-reads.ts';
 import { isCoordination } from '../job/locate.ts';
 import { portsOf } from '../job/open.ts';
 import { ResultRecords } from '../job/results/records.ts';
@@ -25,7 +26,7 @@ import { endingsDigest, namesText, problem, problemsBefore } from './problems.ts
 import { goneError, type EarlierJob } from './step.ts';
 import { invariant } from '../records/assert.ts';
 import { shardOf } from '../ledger/rules/ledger.ts';
-import { hasWholeLinks } from './earlier-files.ts';
+import { hasItsFiles, readLinkTargets } from './earlier-files.ts';
 
 export interface Named {
   readonly name: string;
@@ -138,7 +139,7 @@ export class EarlierResults {
       activity.isCurrent && this.follower.states().every((shard) => shard.selection >= selection);
     // Another job's half of a pair may have come while this one could not be trusted.
     if (this.isCurrent && !wasCurrent) for (const key of this.keys) this.news.add(key);
-    if (this.isCurrent) await this.readOutputs(signal);
+    if (this.isCurrent) await this.readOutputs(goesOn(activity), signal);
     const after = goesOn(activity) ? activity : await readActivity(directory);
     const isIdle = !goesOn(after) && after.position === activity.position;
     this.activity = after;
@@ -179,12 +180,19 @@ export class EarlierResults {
     else this.unread.delete(row);
   }
 
-  private async readOutputs(signal?: AbortSignal): Promise<void> {
+  private async *unreadRows(signal?: AbortSignal): AsyncIterable<Row> {
     for (const row of this.unread) {
       await yieldIfDue();
       if (signal?.aborted === true) return;
-      row.output ??= await this.outputOf(row);
-      if (row.output === null) continue;
+      yield row;
+    }
+  }
+
+  private async readOutputs(isRunning: boolean, signal?: AbortSignal): Promise<void> {
+    this.records.expireTables();
+    const read = async (row: Row): Promise<Row | null> =>
+      (row.output ??= await this.outputOf(row, isRunning)) === null ? null : row;
+    for await (const row of overlapping(this.unreadRows(signal), { read })) {
       this.unread.delete(row);
       this.news.add(row[this.keyedBy]);
     }
@@ -196,12 +204,17 @@ export class EarlierResults {
   }
 
   /** It depends on the recorded digests, so a finished item of this step outlasts the files that it has read. */
-  private async outputOf(row: Row): Promise<string | null> {
+  private async outputOf(row: Row, isRunning: boolean): Promise<string | null> {
     const { name, output } = this.job;
     if (row.token === 0) return outputDigest(null, output);
-    const record = this.records.ofAttempt(row);
-    if (record === null || !(this.isDone(row) || this.records.isPublished(record))) return null;
-    if (!(await hasWholeLinks(record, output))) return null;
+    const isDone = this.isDone(row);
+    const [published] = await this.records.readFinished([row]);
+    // A running job is about to publish the record, so a search of its other places would not pay.
+    const record = published ?? (isRunning && !isDone ? null : this.records.ofAttempt(row));
+    if (record === null || !(isDone || (await hasItsFiles(this.records, record, output))))
+      return null;
+    const targets = await readLinkTargets(record, output);
+    if (targets === null) return null;
     if (isCut(record.stdout) && !this.hasWarnedOfCut) {
       this.hasWarnedOfCut = true;
       this.warn(
@@ -209,7 +222,7 @@ export class EarlierResults {
           `so this step does not get it; if it needs it, ${REMEDY_FOR_CUT}`,
       );
     }
-    return outputDigest(record, output);
+    return outputDigest(record, output, targets);
   }
 
   private whyUnfinished(activity: Activity): string {
@@ -238,7 +251,7 @@ export class EarlierResults {
     const { name, directory } = this.job;
     const digest = (await readStep(directory))?.end?.missing;
     if (digest === undefined) return [];
-    const list = readList<Named>({ directory, epoch: this.follower.epoch ?? '' }, digest);
+    const list = await readList<Named>({ directory, epoch: this.follower.epoch ?? '' }, digest);
     if (list !== null) return list;
     throw new FlockstepError(
       'E_RECORD',

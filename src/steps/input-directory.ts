@@ -2,21 +2,15 @@
  * Makes the directory `{}` of one attempt. It lies in the attempt's stage, so it is private and goes
  * with the stage. Nothing is synced, because each attempt makes its own.
  */
-import { constants, statSync, symlinkSync, writeFileSync } from 'node:fs';
-import { copyFile, readFile, writeFile } from 'node:fs/promises';
+import { constants } from 'node:fs';
+import { copyFile, stat } from 'node:fs/promises';
 import { basename, dirname } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { yieldIfDue } from '../fs/listing.ts';
 import { removeGradually } from '../fs/remove-gradually.ts';
 import { isCoordination } from '../job/locate.ts';
 import { findJob } from '../job/open.ts';
-import {
-  checked,
-  COPIED_BYTES_MAX,
-  ExportTree,
-  setAttributes,
-  type Content,
-} from '../job/results/export-tree.ts';
+import { checked, COPIED_BYTES_MAX, fitsBelow, type Content } from '../job/results/export-tree.ts';
 import { ResultRecords } from '../job/results/records.ts';
 import type { LaidOut } from '../ports/inputs.ts';
 import { storeError } from '../records/errors.ts';
@@ -24,15 +18,21 @@ import { VISIBILITY_TIMEOUT_MS } from '../records/limits.ts';
 import { isCut, type Result } from '../records/result.ts';
 import { bytesOfText } from '../words/bytes.ts';
 import { CutStreams, isPlaceholder } from './cut-streams.ts';
-import { DamageCheck } from './damage.ts';
+import { DamageCheck, FileHistories } from './damage.ts';
+import { InputTree } from './input-tree.ts';
 import { labelsOf, type Member, type References } from './items.ts';
 import { clone, LinkedFiles } from './large-files.ts';
 import { readList, type ListPlace } from './lists.ts';
-import { layoutOf } from './output.ts';
+import { layoutOf, type LinkTargets } from './output.ts';
 import { goneError, type EarlierJob, type Step } from './step.ts';
-import { contentDigest } from '../records/content.ts';
 import { NOT_RUN } from '../ports/store.ts';
-import { hasWholeLinks, lossText, withRemakeAdvice } from './earlier-files.ts';
+import {
+  hasItsFiles,
+  lossText,
+  readLinkTargets,
+  readStored,
+  withRemakeAdvice,
+} from './earlier-files.ts';
 
 const LOOK_AGAIN_MS = 200;
 
@@ -45,7 +45,7 @@ type Made =
   | { readonly refusal: string };
 
 interface Destination {
-  readonly tree: ExportTree;
+  readonly tree: InputTree;
   readonly links: LinkedFiles;
   readonly damage: DamageCheck;
   readonly cut: CutStreams;
@@ -73,24 +73,24 @@ const putFile = async (
   target: Buffer,
   file: Content & { readonly size: number },
   label: string,
-  { links, damage }: Destination,
+  { tree, links, damage }: Destination,
 ): Promise<void> => {
-  if ('bytes' in file) return writeFileSync(target, file.bytes, { flag: 'wx' });
-  if ('target' in file) return symlinkSync(bytesOfText(file.target), target);
+  if ('bytes' in file) return tree.write(target, file.bytes);
+  if ('target' in file) return tree.calls.symlink(bytesOfText(file.target), target);
   const { path, attributes } = file;
   const refuseIf = (fault: string | null): void => {
     if (fault !== null) throw new BadFile(`${label} ${fault}`);
   };
   if (file.size <= COPIED_BYTES_MAX) {
-    const bytes = await readFile(path).catch(() => null);
-    if (bytes === null || contentDigest(bytes) !== basename(path)) {
+    const bytes = await readStored(path, file.size);
+    if (bytes === null) {
       refuseIf(await damage.beforeCopy(path));
       await copyFile(path, target, constants.COPYFILE_EXCL);
-    } else await writeFile(target, bytes, { flag: 'wx' });
+    } else await tree.write(target, bytes);
   } else {
     refuseIf(await damage.beforeLink(file));
     if (!(await clone(path, target))) {
-      const { mode } = statSync(path);
+      const { mode } = await stat(path);
       // Equal contents are stored once, with the mode of the first.
       const lacksMode = ((attributes?.mode ?? 0) & ~mode & 0o100) !== 0;
       if (!lacksMode && (await links.link(path, target, mode)))
@@ -99,7 +99,7 @@ const putFile = async (
       await copyFile(path, target, constants.COPYFILE_EXCL);
     }
   }
-  if (attributes !== undefined) setAttributes(target, attributes);
+  if (attributes !== undefined) await tree.setAttributes(target, attributes);
 };
 
 const linkToPlaceholder = (
@@ -111,11 +111,24 @@ const linkToPlaceholder = (
   return { target, size: 0 };
 };
 
+/** Only the last search blocks. It is for a record that has moved, or that this client hides. */
+const findRecord = async (
+  records: ResultRecords,
+  attempt: Parameters<ResultRecords['ofAttempt']>[0],
+): Promise<Result | null> => {
+  const [known] = await records.readFinished([attempt]);
+  if (known) return known;
+  records.expireTables();
+  const [appended] = await records.readFinished([attempt]);
+  return appended ?? records.ofAttempt(attempt);
+};
+
 export class InputDirectories {
   private readonly step: Pick<Step, 'from'>;
   private readonly place: ListPlace;
   private readonly labels: readonly string[];
   private readonly records = new Map<EarlierJob, ResultRecords>();
+  private readonly histories = new FileHistories();
 
   constructor(step: Pick<Step, 'from'>, place: ListPlace) {
     this.step = step;
@@ -127,13 +140,13 @@ export class InputDirectories {
   async make(path: string, from: References, isOver: () => boolean): Promise<Made> {
     await removeGradually(path);
     const target: Destination = {
-      tree: new ExportTree(dirname(path)),
+      tree: new InputTree(dirname(path)),
       links: new LinkedFiles(path),
-      damage: new DamageCheck(),
+      damage: new DamageCheck(this.histories),
       cut: new CutStreams(),
       files: [],
     };
-    target.tree.makeDirectory(basename(path));
+    await target.tree.makeDirectory(basename(path));
     try {
       for (const member of await this.membersOf(from))
         for (const [at, reference] of member.from.entries()) {
@@ -168,16 +181,17 @@ export class InputDirectories {
   private async recordOf(
     job: EarlierJob,
     { epoch, item, token }: References[number],
-  ): Promise<Result | null> {
+  ): Promise<{ record: Result; targets: LinkTargets } | null> {
     if (item === undefined || token === undefined) return null;
     const { name, directory, output } = job;
     if (!this.records.has(job) && !isCoordination(directory.root)) throw goneError(name);
     const records = this.records.get(job) ?? new ResultRecords(output);
     this.records.set(job, records);
     return awaitVisible(`the result ${item.slice(0, 12)} of ${name}`, async (isLast) => {
-      const record = records.ofAttempt({ epoch, item, token });
-      if (record !== null && records.isPublished(record) && (await hasWholeLinks(record, output)))
-        return record;
+      const record = await findRecord(records, { epoch, item, token });
+      const isWhole = record !== null && (await hasItsFiles(records, record, output));
+      const targets = isWhole ? await readLinkTargets(record, output) : null;
+      if (record !== null && targets !== null) return { record, targets };
       if (!isCoordination(directory.root)) throw goneError(name);
       if ((await findJob(directory))?.view.epoch !== epoch)
         throw goneError(name, 'was replaced by another job');
@@ -196,14 +210,14 @@ export class InputDirectories {
     if (job === undefined)
       throw new Refusal('this master has fewer --from than the one that added the item');
     const { tree } = target;
-    const record = await this.recordOf(job, reference);
-    const { files, directories } = layoutOf(record, job.output, folder);
-    if (![...files.keys(), ...directories.keys()].every((path) => tree.fits(path)))
+    const { record = null, targets } = (await this.recordOf(job, reference)) ?? {};
+    const { files, directories } = layoutOf(record, job.output, folder, targets);
+    if (![...files.keys(), ...directories.keys()].every((path) => fitsBelow(tree.root, path)))
       throw new Refusal(`a path in its result of ${job.name} is too long`);
     const cutPath = record !== null && isCut(record.stdout) ? `${folder}/stdout` : null;
     for (const [path, stored] of files) {
       await yieldIfDue();
-      tree.makeDirectory(dirname(checked(path)));
+      await tree.makeDirectory(dirname(checked(path)));
       target.files.push(path);
       const label = `the file ${path.slice(folder.length + 1)} of ${record?.name ?? 'an item'} in ${job.name}`;
       const isWithheld = path === cutPath || ('target' in stored && isPlaceholder(stored.target));
@@ -214,6 +228,6 @@ export class InputDirectories {
         throw storeError('write', `${tree.root}/${path}`, error);
       });
     }
-    tree.putDirectories(directories);
+    await tree.putDirectories(directories);
   }
 }

@@ -10,8 +10,8 @@
  * An ordinary user could mount only in a user namespace. There, setuid programs do not work and all
  * other users' files belong to nobody, so a command would behave differently with a large input.
  */
-import { accessSync, chmodSync, constants, linkSync, symlinkSync } from 'node:fs';
-import { copyFile } from 'node:fs/promises';
+import { constants } from 'node:fs';
+import { access, chmod, copyFile, link, symlink } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { runProgram } from '../allocations/program.ts';
 import { locateHere } from '../process/locate-program.ts';
@@ -51,20 +51,14 @@ const probeMounts = (directory: string): Promise<boolean> =>
     () => false,
   );
 
-const succeeds = (action: () => void): boolean => {
-  try {
-    action();
-    return true;
-  } catch {
-    return false;
-  }
-};
-
-export const clone = (source: string, target: Buffer): Promise<boolean> =>
-  copyFile(source, target, constants.COPYFILE_FICLONE_FORCE | constants.COPYFILE_EXCL).then(
+const succeeds = (call: Promise<void>): Promise<boolean> =>
+  call.then(
     () => true,
     () => false,
   );
+
+export const clone = (source: string, target: Buffer): Promise<boolean> =>
+  succeeds(copyFile(source, target, constants.COPYFILE_FICLONE_FORCE | constants.COPYFILE_EXCL));
 
 /** The linked files in one input directory. */
 export class LinkedFiles {
@@ -87,15 +81,15 @@ export class LinkedFiles {
   /** Resolves to false if the file cannot be protected, and must be copied. */
   async link(source: string, target: Buffer, mode: number): Promise<boolean> {
     if (!(await this.protect(source, mode))) return false;
-    if (succeeds(() => linkSync(source, target))) this.files.push(textOfBytes(target));
-    else if (succeeds(() => symlinkSync(source, target))) this.stores.add(dirname(dirname(source)));
+    if (await succeeds(link(source, target))) this.files.push(textOfBytes(target));
+    else if (await succeeds(symlink(source, target))) this.stores.add(dirname(dirname(source)));
     else return false;
     return true;
   }
 
   private async protect(source: string, mode: number): Promise<boolean> {
     if (this.isRoot) return (mayMount ??= probeMounts(this.root));
-    if ((mode & 0o222) !== 0) succeeds(() => chmodSync(source, mode & 0o7555));
-    return !succeeds(() => accessSync(source, constants.W_OK));
+    if ((mode & 0o222) !== 0) await succeeds(chmod(source, mode & 0o7555));
+    return !(await succeeds(access(source, constants.W_OK)));
   }
 }

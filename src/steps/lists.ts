@@ -1,6 +1,8 @@
 /** Lists that are too long for a record: lines of JSON among the job's inputs, named by their digest. */
 import { dirname } from 'node:path';
 import type { RealDirectory } from '../fs/directory.ts';
+import { callsFor } from '../fs/file-calls.ts';
+import { readWholeFile } from '../fs/read.ts';
 import { contentDigest } from '../records/content.ts';
 import { layout } from '../records/layout.ts';
 import { linesOfTable } from '../records/result.ts';
@@ -29,13 +31,19 @@ export const storeList = async (
 };
 
 /** Null if the list is not visible here, or is damaged. */
-export const readList = <T>(
+export const readList = async <T>(
   { directory, epoch }: ListPlace,
   digest: string,
-): Iterable<T> | null => {
+): Promise<Iterable<T> | null> => {
   const path = layout.input(epoch, digest);
-  for (const folder of [layout.inputs(epoch), dirname(path)]) directory.listFresh(folder);
-  const bytes = directory.readFresh(path, LIST_BYTES_MAX);
+  // A listing makes the client forget that it has found a name absent.
+  for (const folder of [layout.inputs(epoch), dirname(path)].map((each) =>
+    directory.hostPath(each),
+  ))
+    await callsFor(folder)
+      .readdir(folder)
+      .catch(() => undefined);
+  const bytes = await readWholeFile(directory.hostPath(path), LIST_BYTES_MAX);
   if (bytes === null || contentDigest(bytes) !== digest) return null;
   return (function* () {
     for (const line of linesOfTable(bytes)) yield JSON.parse(Buffer.from(line).toString()) as T;

@@ -39,7 +39,9 @@ const changedShared = async ({ directory, view }: JobReader): Promise<string[]> 
   for (const { name, given, isJob, version, ...link } of (await readStep(directory))?.with ?? []) {
     const path = [resolve(realpathSync(directory.root), link.relative), link.path].find(existsNow);
     if (isJob || path === undefined || version?.list === undefined) continue;
-    const files = [...(readList<SharedFile>({ directory, epoch: view.epoch }, version.list) ?? [])];
+    const files = [
+      ...((await readList<SharedFile>({ directory, epoch: view.epoch }, version.list)) ?? []),
+    ];
     const changed = await firstChanged(path, files);
     const file = changed ?? (await firstAdded(path, files));
     const what = changed === null ? 'was added' : 'has changed';

@@ -4,22 +4,34 @@ import { ExportNames } from '../job/results/export-names.ts';
 import { itemLayout, type ItemLayout } from '../job/results/item-layout.ts';
 import type { Result } from '../records/result.ts';
 
+/** The stored contents of a result's links, by their paths. */
+export type LinkTargets = ReadonlyMap<string, Buffer>;
+
 const FOLDER = 'item';
 const NAMES = new ExportNames([{ item: FOLDER, name: FOLDER }]);
 
 /** The layout of an export below `folder`, without `stderr`. */
-export const layoutOf = (record: Result | null, output: string, folder: string): ItemLayout => {
+export const layoutOf = (
+  record: Result | null,
+  output: string,
+  folder: string,
+  targets?: LinkTargets,
+): ItemLayout => {
   const pathsOf = (names: readonly string[]): string[] =>
     NAMES.filesOf(FOLDER, names).map((path) => folder + path.slice(FOLDER.length));
-  const { files, directories } = itemLayout(record, { output, folder, pathsOf });
+  const { files, directories } = itemLayout(record, { output, folder, pathsOf, targets });
   return {
     files: new Map([...files].filter(([path]) => path !== `${folder}/stderr`)),
     directories,
   };
 };
 
-export const outputDigest = (record: Result | null, output: string): string => {
-  const { files, directories } = layoutOf(record, output, FOLDER);
+export const outputDigest = (
+  record: Result | null,
+  output: string,
+  targets?: LinkTargets,
+): string => {
+  const { files, directories } = layoutOf(record, output, FOLDER, targets);
   const lines = [...files].map(([path, file]) => {
     if ('bytes' in file) return [path, record?.stdout.bytes ? record.stdout.sha256 : ''];
     if ('path' in file) return [path, file.path.slice(-64), (file.attributes?.mode ?? 0) & 0o100];

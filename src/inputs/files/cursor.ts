@@ -11,7 +11,7 @@
  * scanned. Its names carry ascending numbers (`id:000123,…`), so one number replaces the set of
  * seen names.
  */
-import { lstatSync, type BigIntStats } from 'node:fs';
+import type { BigIntStats } from 'node:fs';
 import { basename } from 'node:path';
 import { errnoOf, storeError } from '../../records/errors.ts';
 import { rankOfName } from '../../records/items/input-share.ts';
@@ -19,7 +19,9 @@ import { fileName, pathBelow, type FileName } from '../../fs/file-names.ts';
 import { isJobDirectory } from './job-places.ts';
 import { listEntries, yieldToEventLoop, type Listed } from '../../fs/listing.ts';
 import { isAbsent } from '../../fs/read.ts';
-import { cachedStatus, identityKey, touchedNs, versionKey } from '../../fs/file-stamp.ts';
+import { lstatInput } from '../../fs/input-calls.ts';
+import { cachedInputStatus, identityKey, touchedNs, versionKey } from '../../fs/file-stamp.ts';
+import { overlapping } from './overlapping-reads.ts';
 import { Rechecks } from './rechecks.ts';
 import type { WalkEntry } from '../../fs/walk.ts';
 
@@ -77,23 +79,20 @@ export interface Share {
   readonly size: number;
 }
 
-const statusOf = (path: string | Buffer): BigIntStats | null => {
-  try {
-    return lstatSync(path, { bigint: true, throwIfNoEntry: false }) ?? null;
-  } catch (error) {
+const statusOf = (path: string | Buffer): Promise<BigIntStats | null> =>
+  lstatInput(path).catch((error: unknown) => {
     if (errnoOf(error) === 'ESTALE') return null;
     throw error;
-  }
-};
+  });
 
 /**
  * A text that changes when the file does. An error yields its errno, and the later read reports it.
  */
-const fingerprintOf = (path: string | Buffer): string => {
+const fingerprintOf = async (path: string | Buffer): Promise<string> => {
   try {
-    const own = statusOf(path);
+    const own = await statusOf(path);
     if (own === null) return GONE;
-    const file = own.isSymbolicLink() ? (cachedStatus(path) ?? own) : own;
+    const file = own.isSymbolicLink() ? ((await cachedInputStatus(path)) ?? own) : own;
     const later = touchedNs(file) > touchedNs(own) ? file : own;
     return `${versionKey(file)} ${touchedNs(later)}`;
   } catch (error) {
@@ -146,7 +145,9 @@ export class InputCursor {
       this.reported = new Rechecks();
     }
     this.share = named;
-    for (const entry of this.reported.due()) this.confirm({ ...entry, isRewritten: true });
+    await Promise.all(
+      this.reported.due().map((entry) => this.confirm({ ...entry, isRewritten: true })),
+    );
     const found: SettledEntry[] = [];
     const visited = new Set<string>();
     const folders: Folder[] = [{ name: '', path: this.root }];
@@ -167,8 +168,9 @@ export class InputCursor {
    * Whether the file still has the fingerprint with which it was reported. If not, it counts as new
    * again.
    */
-  confirm({ fingerprint, ...entry }: SettledEntry): boolean {
-    if (fingerprintOf(entry.path ?? `${this.root}/${entry.name}`) === fingerprint) return true;
+  async confirm({ fingerprint, ...entry }: SettledEntry): Promise<boolean> {
+    if ((await fingerprintOf(entry.path ?? `${this.root}/${entry.name}`)) === fingerprint)
+      return true;
     this.forget(entry);
     return false;
   }
@@ -217,7 +219,7 @@ export class InputCursor {
     share: Share,
     found: SettledEntry[],
   ): Promise<DirectoryState | null> {
-    const status = statusOf(at.path);
+    const status = await statusOf(at.path);
     if (status === null || !(status.isDirectory() || at.name === '')) return null;
     const identity = identityKey(status);
     let known = this.known.get(at.name);
@@ -238,7 +240,7 @@ export class InputCursor {
       nowMs - known.changedAtMs < LISTINGS_AFTER_CHANGE * this.settleMs ||
       known.polls % LISTING_EVERY === 0;
     if (isDue) await this.list(at, { known, share });
-    this.settle(at.path, known, found);
+    await this.settle(at.path, known, found);
     return known;
   }
 
@@ -287,10 +289,19 @@ export class InputCursor {
     known.folders = folders;
   }
 
-  private settle(path: string | Buffer, known: DirectoryState, found: SettledEntry[]): void {
+  private async settle(
+    path: string | Buffer,
+    known: DirectoryState,
+    found: SettledEntry[],
+  ): Promise<void> {
+    const read = async ([leaf, file]: [string, UnsettledFile]): Promise<
+      [string, UnsettledFile, string]
+    > => [leaf, file, await fingerprintOf(file.entry.path ?? pathBelow(path, leaf))];
     const nowMs = performance.now();
-    for (const [leaf, { fingerprint, sinceMs, entry }] of known.waiting) {
-      const now = fingerprintOf(entry.path ?? pathBelow(path, leaf));
+    for await (const [leaf, { fingerprint, sinceMs, entry }, now] of overlapping(
+      [...known.waiting],
+      { read },
+    )) {
       // A writer may remove a file before it rewrites it, so drop the file only after two polls
       // miss it.
       if (now === GONE && fingerprint === GONE) {

@@ -353,7 +353,7 @@ export class Inputs {
           read: async (input) => {
             if (!isWanted(input, share)) return null;
             const entry = await this.reader.read(input, { isWatched: true });
-            if (!input.isUnchanged()) return null;
+            if (!(await input.isUnchanged())) return null;
             if (entry?.kind !== 'input') return entry;
             return { ...entry, input: { ...entry.input, ...input.version } };
           },

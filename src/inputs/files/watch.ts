@@ -23,7 +23,7 @@ export interface NewInput extends ListedInput {
   /**
    * Call this after reading the file. False means that it has changed and will be reported again.
    */
-  readonly isUnchanged: () => boolean;
+  readonly isUnchanged: () => Promise<boolean>;
   readonly version: Pick<FoundInput, 'watchedNs' | 'isRewritten'>;
 }
 
@@ -70,7 +70,7 @@ export class WatchedDirectories {
   async poll(share: ScanShare): Promise<NewInput[]> {
     const found: NewInput[] = [];
     for (const { source, cursor } of this.cursors) {
-      const isUnchanged = (entry: SettledEntry) => () =>
+      const isUnchanged = (entry: SettledEntry) => async (): Promise<boolean> =>
         entry.kind === 'closed' || cursor.confirm(entry);
       for (const entry of await cursor.poll(share))
         if (entry.kind === 'closed' || this.selection.admits(entry.name, false))

@@ -77,6 +77,16 @@ const makeRoot = (path: string): void => {
   }
 };
 
+/** Whether the system accepts the path, and that of the temporary file beside it. */
+export const fitsBelow = (root: string, path: string): boolean => {
+  const bytesOf = (below: string): number => bytesOfText(join(root, below)).length;
+  const temporaryBytes = bytesOf(dirname(path)) + 1 + TEMPORARY_NAME_BYTES;
+  return (
+    Math.max(bytesOf(path), temporaryBytes) <= HOST_PATH_BYTES_MAX &&
+    path.split('/').every((name) => bytesOfText(name).length <= HOST_NAME_BYTES_MAX)
+  );
+};
+
 export class ExportTree {
   readonly root: string;
   /** Known to be real directories. A rename cannot replace a directory by a link. */
@@ -87,13 +97,8 @@ export class ExportTree {
     makeRoot(root);
   }
 
-  /** Whether the system accepts the path, and that of the temporary file beside it. */
   fits(path: string): boolean {
-    const temporaryBytes = this.hostPath(dirname(path)).length + 1 + TEMPORARY_NAME_BYTES;
-    return (
-      Math.max(this.hostPath(path).length, temporaryBytes) <= HOST_PATH_BYTES_MAX &&
-      path.split('/').every((name) => bytesOfText(name).length <= HOST_NAME_BYTES_MAX)
-    );
+    return fitsBelow(this.root, path);
   }
 
   /** Whether `put` will link this stored file, and so not read it. */
@@ -215,19 +220,26 @@ export const COPIED_BYTES_MAX = 1024 * 1024;
 /** A file system may have no modes, or give all files to one user, who alone may change them. */
 const REFUSALS: ReadonlySet<string> = new Set(['EPERM', 'EACCES', 'ENOTSUP', 'ENOSYS']);
 
+export const ignoreRefusal = (error: unknown): void => {
+  if (!REFUSALS.has(errnoOf(error) ?? '')) throw error;
+};
+
 const unlessRefused = (change: () => void): void => {
   try {
     change();
   } catch (error) {
-    if (!REFUSALS.has(errnoOf(error) ?? '')) throw error;
+    ignoreRefusal(error);
   }
 };
 
+/**
+ * Node drops what is below a microsecond, so a rounding error must lead away from zero. It takes a
+ * negative number for the present time, but not a negative number in a string.
+ */
+export const secondsOf = (us: number): string => String((us + Math.sign(us) / 2) / 1e6);
+
 export const setAttributes = (path: string | Buffer, { mode, modifiedUs }: Attributes): void => {
-  // Node drops what is below a microsecond, so a rounding error must lead away from zero.
-  const seconds = (modifiedUs + Math.sign(modifiedUs) / 2) / 1e6;
-  // It takes a negative number for the present time, but not a negative number in a string.
-  unlessRefused(() => utimesSync(path, new Date(), String(seconds)));
+  unlessRefused(() => utimesSync(path, new Date(), secondsOf(modifiedUs)));
   unlessRefused(() => chmodSync(path, mode));
 };
 

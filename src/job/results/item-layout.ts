@@ -26,6 +26,8 @@ export interface ItemPlace {
   readonly folder: string;
   /** The paths for all names in {out}, in their order. They must avoid `stdout` and `stderr`. */
   readonly pathsOf: (names: readonly string[]) => readonly string[];
+  /** The stored contents of the links by their paths, if the caller has read them. */
+  readonly targets?: ReadonlyMap<string, Buffer> | undefined;
 }
 
 type Named = Pick<Result['files'][number], 'name' | 'nameBase64'>;
@@ -75,9 +77,9 @@ const anchored = (output: string, record: Result, link: string, target: string):
     : posix.join(realpathSync(output), path);
 };
 
-const readTarget = (path: string): string => {
+const readTarget = (path: string, known?: Buffer): string => {
   try {
-    return exportPathOf(readFileSync(path));
+    return exportPathOf(known ?? readFileSync(path));
   } catch (error) {
     throw storeError('read', path, error);
   }
@@ -86,7 +88,7 @@ const readTarget = (path: string): string => {
 /** `record` is null for a command that left nothing. */
 export const itemLayout = (
   record: Result | null,
-  { output, folder, pathsOf }: ItemPlace,
+  { output, folder, pathsOf, targets }: ItemPlace,
 ): ItemLayout => {
   const files = new Map<string, ItemFile>();
   for (const stream of ['stdout', 'stderr'] as const)
@@ -115,7 +117,10 @@ export const itemLayout = (
     const stored = storedFile(output, file);
     const attributes =
       mode === undefined || modifiedUs === undefined ? {} : { attributes: { mode, modifiedUs } };
-    const target = link === true ? retarget(names[at] as string, readTarget(stored.path)) : null;
+    const target =
+      link === true
+        ? retarget(names[at] as string, readTarget(stored.path, targets?.get(stored.path)))
+        : null;
     files.set(
       paths[at] as string,
       target === null

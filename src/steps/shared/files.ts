@@ -3,8 +3,10 @@ import { hash } from 'node:crypto';
 import { readdirSync, statSync, type BigIntStats } from 'node:fs';
 import { basename, dirname, join, relative } from 'node:path';
 import { hashFile } from '../../fs/content.ts';
-import { freshStatus, identityKey, isUnchanged, stampOf } from '../../fs/file-stamp.ts';
+import { freshInputStatus, identityKey, isUnchanged, stampOf } from '../../fs/file-stamp.ts';
+import { statInput } from '../../fs/input-calls.ts';
 import { listEntries, yieldIfDue } from '../../fs/listing.ts';
+import { overlapping } from '../../inputs/files/overlapping-reads.ts';
 import { errnoOf, storeError } from '../../records/errors.ts';
 import { isOfFileSystem } from '../../records/file-failure.ts';
 import { matchesStamp, type Stamp } from '../../records/items/stamp.ts';
@@ -29,17 +31,14 @@ const throwIfOutage = (path: string, error: unknown): void => {
   if (isOfFileSystem(errnoOf(error) ?? '')) throw storeError('read', path, error);
 };
 
-const statusAt = (path: string): BigIntStats | null => {
-  try {
-    return statSync(bytesOfText(path), { bigint: true });
-  } catch (error) {
+const statusAt = (path: string): Promise<BigIntStats | null> =>
+  statInput(bytesOfText(path)).catch((error: unknown) => {
     throwIfOutage(path, error);
     return null;
-  }
-};
+  });
 
-const freshStatusAt = (path: string): BigIntStats | null =>
-  freshStatus(bytesOfText(path)) ?? statusAt(path);
+const freshStatusAt = async (path: string): Promise<BigIntStats | null> =>
+  (await freshInputStatus(bytesOfText(path))) ?? statusAt(path);
 
 const digestAt = async (path: string): Promise<string | null> => {
   const found = await hashFile(bytesOfText(path), { maxBytes: HASHED_BYTES_MAX, follow: true });
@@ -54,7 +53,7 @@ export const listFiles = async (root: string): Promise<SharedFile[]> => {
   const visit = async (name: string, above: readonly string[]): Promise<void> => {
     await yieldIfDue();
     const path = join(root, name);
-    const status = freshStatusAt(path);
+    const status = await freshStatusAt(path);
     if (status?.isFile() === true) files.push({ name, stamp: stampOf(status) });
     if (status?.isDirectory() !== true || above.includes(identityKey(status))) return;
     const entries = await listEntries(bytesOfText(path)).catch((error: unknown) =>
@@ -93,27 +92,32 @@ export const readShared = async (
 /** The status of each file at this process's last look, which shows a `cp -p` that keeps size and time. */
 const lastSeen = new WeakMap<SharedFile, BigIntStats>();
 
-/** The first file that is gone or has another content. A file that was only touched gets its new stamp. */
+/** A file that was only touched gets its new stamp. */
+const hasChanged = async (path: string, file: SharedFile): Promise<boolean> => {
+  const cached = await statusAt(path);
+  const isTouched = file.sha256 !== undefined && !isUnchanged(lastSeen.get(file) ?? cached, cached);
+  if (isTouched && (await digestAt(path)) !== file.sha256) return true;
+  if (cached !== null) lastSeen.set(file, cached);
+  if (cached !== null && matchesStamp(file.stamp, stampOf(cached))) return false;
+  const status = await freshStatusAt(path);
+  if (status === null) return true;
+  const stamp = stampOf(status);
+  if (matchesStamp(file.stamp, stamp)) return false;
+  if (file.sha256 === undefined || (await digestAt(path)) !== file.sha256) return true;
+  file.stamp = stamp;
+  return false;
+};
+
+/** The first file that is gone or has another content. */
 export const firstChanged = async (
   root: string,
   files: readonly SharedFile[],
 ): Promise<string | null> => {
-  for (const file of files) {
+  const read = async (file: SharedFile): Promise<string | null> => {
     await yieldIfDue();
-    const path = join(root, file.name);
-    const cached = statusAt(path);
-    const isTouched =
-      file.sha256 !== undefined && !isUnchanged(lastSeen.get(file) ?? cached, cached);
-    if (isTouched && (await digestAt(path)) !== file.sha256) return file.name;
-    if (cached !== null) lastSeen.set(file, cached);
-    if (cached !== null && matchesStamp(file.stamp, stampOf(cached))) continue;
-    const status = freshStatusAt(path);
-    if (status === null) return file.name;
-    const stamp = stampOf(status);
-    if (matchesStamp(file.stamp, stamp)) continue;
-    if (file.sha256 === undefined || (await digestAt(path)) !== file.sha256) return file.name;
-    file.stamp = stamp;
-  }
+    return (await hasChanged(join(root, file.name), file)) ? file.name : null;
+  };
+  for await (const name of overlapping(files, { read })) return name;
   return null;
 };
 

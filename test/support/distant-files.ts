@@ -1,0 +1,54 @@
+/**
+ * `node --import=file://…/distant-files.js` imitates a file server: no mount has a local type. At the
+ * exit, the file `blocking` in the working directory lists each blocking call below that directory.
+ *
+ * A file whose name begins with "offline" is on tape. A read of it returns only once `recalled` exists.
+ */
+import fs from 'node:fs';
+import { syncBuiltinESMExports } from 'node:module';
+import { basename, resolve } from 'node:path';
+import { isMainThread } from 'node:worker_threads';
+
+type Call = (...words: unknown[]) => unknown;
+
+const directory = process.cwd();
+const { existsSync, readlinkSync, writeFileSync } = fs;
+const calls: string[] = [];
+let depth = 0;
+
+const pathOf = (word: unknown): string => {
+  if (typeof word !== 'number') return resolve(String(word));
+  return existsSync(`/proc/self/fd/${word}`) ? readlinkSync(`/proc/self/fd/${word}`) : '';
+};
+
+const intercept = (name: string, apply: (real: Call, words: unknown[]) => unknown): void => {
+  const real = Reflect.get(fs, name) as Call;
+  Reflect.set(fs, name, new Proxy(real, { apply: (_, __, words) => apply(real, words) }));
+};
+
+const isOffline = (word: unknown): boolean =>
+  basename(pathOf(word)).startsWith('offline') && !existsSync(`${directory}/recalled`);
+
+for (const name of Object.keys(fs).filter((each) => each.endsWith('Sync')))
+  intercept(name, (real, words) => {
+    const paths = words.slice(0, name === 'symlinkSync' ? 2 : 1).map(pathOf);
+    const path = paths.find((each) => `${each}/`.startsWith(`${directory}/`));
+    if (path !== undefined && depth === 0) calls.push(`${name} .${path.slice(directory.length)}\n`);
+    if (name === 'readSync' && isOffline(words[0])) process.kill(process.pid, 'SIGKILL');
+    depth += 1;
+    try {
+      const result = real(...words);
+      const isMountTable = name === 'readFileSync' && words[0] === '/proc/self/mountinfo';
+      return isMountTable ? String(result).replaceAll(/ - \S+/g, ' - distant') : result;
+    } finally {
+      depth -= 1;
+    }
+  });
+
+intercept('read', (real, words) => {
+  const read = (): unknown => (isOffline(words[0]) ? setTimeout(read, 20) : real(...words));
+  read();
+});
+
+syncBuiltinESMExports();
+if (isMainThread) process.on('exit', () => writeFileSync(`${directory}/blocking`, calls.join('')));
