@@ -22,7 +22,8 @@ const pathOf = (word: unknown): string => {
 };
 
 const intercept = (name: string, apply: (real: Call, words: unknown[]) => unknown): void => {
-  const real = Reflect.get(fs, name) as Call;
+  const real = Reflect.get(fs, name) as Call | undefined;
+  if (real === undefined) return;
   Reflect.set(fs, name, new Proxy(real, { apply: (_, __, words) => apply(real, words) }));
 };
 

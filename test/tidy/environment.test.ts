@@ -7,7 +7,8 @@ import { projectFiles, projectRoot } from './files.ts';
 
 const VARIABLE = /\b(?:FLOCKSTEP_|SYMCC_)[A-Z_]*[A-Z]\b/g;
 /** These folders name options, the variables of --notify, or variables of flockstep's own tools. */
-const NOT_FOR_ITEMS = /^src\/(cli|options|terminal|run|submit|executor|outputs|pack|testing)\//;
+const NOT_FOR_ITEMS =
+  /^src\/((cli|options|terminal|run|submit|executor|outputs|pack|testing)\/|process\/thread-pool)/;
 
 const read = (path: string): string => readFileSync(join(projectRoot, path), 'utf8');
 const distinct = (names: readonly string[]): string[] => [...new Set(names)].toSorted();
