@@ -350,8 +350,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'commit/result-store.ts',
     text: 'if (hadResult || hadFailure) await this.#directories.sync();',
     replacement: 'void [hadResult, hadFailure];',
-    tests: ['fault/losses'],
-    pattern: /job failures loses/,
+    tests: ['unit/result-store'],
   },
   {
     name: 'changed-file-keeps-its-remembered-digest',
