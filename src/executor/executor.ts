@@ -13,7 +13,7 @@ import type { RealDirectory } from '../fs/directory.ts';
 import { makeDirectoriesDurable } from '../fs/durable.ts';
 import { yieldIfDue } from '../fs/listing.ts';
 import { openCoordinationDirectory, openOutputDirectory } from '../fs/open.ts';
-import { findJob, portsOf } from '../job/open.ts';
+import { findJob, portsOf, shareLedger } from '../job/open.ts';
 import { LedgerFollower } from '../ledger/follower.ts';
 import type { ShardState } from '../ledger/rules/ledger.ts';
 import { lastCommand } from '../ledger/selection/rounds.ts';
@@ -58,6 +58,7 @@ class Session {
   private mayKeep = true;
   /** Requests that wait for the stored outcomes of earlier ones, in order. */
   private readonly inbox: Request[] = [];
+  /** Set only for the first poll. */
   private ofMaster: readonly ShardState[] = [];
   private failure: { readonly error: unknown } | null = null;
   private news = deferred();
@@ -76,10 +77,11 @@ class Session {
   constructor(line: JobLine, { directory, selection }: Opened, channel: Channel) {
     const states = (): readonly ShardState[] => this.follower.states();
     this.isResumed = selection > 0;
+    shareLedger(directory, () => (this.ofMaster.length > 0 ? this.ofMaster : states()));
     const ports = portsOf(directory);
     this.channel = channel;
     this.runner = line.hasNodes ? new SubmittedNodes(line, directory) : new LocalMaster(line);
-    this.follower = new LedgerFollower(ports, { mentioning: [], known: () => this.ofMaster });
+    this.follower = new LedgerFollower(ports, { mentioning: [] });
     this.requests = new CallRequests(ports, this.runner, {
       ...this.events,
       states,

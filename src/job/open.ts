@@ -61,8 +61,15 @@ export interface JobReaderOptions {
 const isStopped = ({ host, pid }: Member): boolean =>
   host === hostname() && processFacts(pid).state === 'stopped';
 
+const followedLedgers = new Map<string, LedgerPorts['knownStates']>();
+
+/** For a process that follows one job all its life: its later readers of that job begin from these states. */
+export const shareLedger = ({ root }: RealDirectory, states: LedgerPorts['knownStates']): void =>
+  void followedLedgers.set(root, states);
+
 export const portsOf = (directory: RealDirectory): JobPorts => ({
   directory,
+  knownStates: followedLedgers.get(directory.root),
   clock: new RealClock(),
   locks: new FileLocks(directory.root),
   random: realRandom,

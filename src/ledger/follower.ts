@@ -32,8 +32,6 @@ interface FollowOptions {
   readonly from?: FollowPosition | undefined;
   /** The first poll reports only the failed items, and the done ones with one of these texts in a value. */
   readonly mentioning?: readonly string[] | undefined;
-  /** The states that this process has read already. The first poll begins with copies of them. */
-  readonly known?: () => readonly ShardState[];
   /** Given the number of shards, chooses the only one that is read. */
   readonly only?: (shards: number) => number;
   /** Uses no summaries, so that every transaction after the newest snapshots is read. */
@@ -120,7 +118,7 @@ export class LedgerFollower {
       yield* this.#report();
       const { selection, isIncomplete } = await lastSelection(this.#ports.directory, job.epoch);
       for (const shard of this.#shards) {
-        await shard.read(job.incarnation, this.#options.known?.()[shard.state.shard]);
+        await shard.read(job.incarnation);
         this.#isListing ||= isIncomplete || shard.state.selection > selection;
         onRead(shard);
         yield* this.#report();

@@ -12,6 +12,8 @@ import type { Verdicts } from './rules/versions.ts';
 import type { Transaction } from '../records/record-kinds.ts';
 
 export interface LedgerPorts {
+  /** What this process has read of the ledger. A reader begins with a copy, and reads only the rest. */
+  readonly knownStates?: (() => readonly ShardState[]) | undefined;
   readonly directory: SharedDirectory;
   readonly locks: LockPort;
   readonly clock: Clock;

@@ -20,9 +20,9 @@ def double(number):
 def current():
     return len(subprocess.check_output(["flockstep", "results", "--current", "--columns", "input"]).split())
 
-def begin(batch_job):
-    while not os.path.getsize("queue"):
-        time.sleep(0.1)
+def begin(batch_job, call):
+    while subprocess.run(["grep", "-rqF", call, "--include=*.json", "--exclude-dir=additions", "flockstep-out"]).returncode:
+        time.sleep(0.2)
     subprocess.run(["begin", str(batch_job)], check=True)
 
 def main(options, numbers, ending="pass"):
@@ -67,6 +67,14 @@ const scriptIn = (context: TestContext) => {
   };
 };
 
+const assertReadOnce = (records: readonly string[], opened: readonly string[]): void => {
+  const read = opened.filter(
+    (path) => records.includes(path) && /\/(ledger|summaries)\//.test(path),
+  );
+  assert.ok(read.length > 0);
+  assert.deepEqual(read, [...new Set(read)]);
+};
+
 const range = (from: number, to: number): number[] =>
   Array.from({ length: to - from }, (_, index) => from + index);
 
@@ -81,11 +89,7 @@ test(
     const unchanged = observe(`${WATCHED} ${python(`{} 'range(${CALLS})'`)}; rm bin/mkfifo`);
     assert.deepEqual(lines('ran'), [], 'no worker host has started');
     assert.equal(unchanged.keys.size, 0);
-    const read = opens('\\w+').filter(
-      (path) => unchanged.old.includes(path) && path.includes('/ledger/'),
-    );
-    assert.ok(read.length > 0);
-    assert.deepEqual(read, [...new Set(read)]);
+    assertReadOnce(unchanged.old, opens('\\w+'));
     const isOfCall = (path: string): boolean => /\/results\/.|\/in\/\d+$/.test(path);
     assert.deepEqual(opens('blocking').filter(isOfCall), []);
     assert.ok(new Set(opens('pooled').filter(isOfCall)).size > 50);
@@ -120,12 +124,15 @@ test(
       [0, CALLS - 1],
     );
 
-    const { keys } = observe(`${python(`${options} 'range(1, ${CALLS + 1})'`)} && begin 1`);
-    assert.equal(keys.size, 1 + 1);
+    const submitted = observe(
+      `${WATCHED} ${python(`${options} 'range(1, ${CALLS + 1})'`)} && begin 1`,
+    );
+    assert.equal(submitted.keys.size, 1 + 1);
+    assertReadOnce(submitted.old, opens('\\w+'));
     assert.deepEqual(await current(), range(1, CALLS + 1));
 
     // These done calls come after the nodes have ended.
-    const late = `begin(2); list(pool.map(double, range(${CALLS - 1})))`;
+    const late = `begin(2, "double(${CALLS + 1})"); list(pool.map(double, range(${CALLS - 1})))`;
     run(python(`${options} '[${CALLS + 1}]' '${late}'`));
     assert.deepEqual(await current(), [...range(0, CALLS - 1), CALLS + 1]);
     await call('flockstep verify');

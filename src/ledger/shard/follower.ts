@@ -161,8 +161,7 @@ export class ShardFollower {
    * Reads the log as far as fresh listings show it. `origin` is the creator of the job. Throws E_RECORD
    * if the log no longer has the position, for longer than a listing can be stale.
    */
-  async read(origin: string, known?: ShardState): Promise<void> {
-    if (!this.#isRecovered && known !== undefined) await this.#reader.skipToCopy(known);
+  async read(origin: string): Promise<void> {
     await (this.#isRecovered ? this.#reader.readListed() : this.#reader.recover(origin));
     this.#isRecovered = true;
     const { ports, visibilityPatienceMs } = this.#context;

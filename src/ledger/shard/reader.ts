@@ -73,6 +73,7 @@ export class ShardReader {
     const deadline = ports.clock.now() + visibilityPatienceMs;
     if (this.#state.number === 0) this.#state = emptyShard(epoch, this.state.shard, shards, origin);
     if (isDeferred) return;
+    if (this.#state.number === 0 && ports.knownStates) this.#skipTo(await this.#copyKnown());
     if (this.#state.number === 0 && this.#context.summariesUntil !== undefined)
       this.#skipTo(await loadCheckpoint(this.#context, this.state.shard, this.snapshots));
     for (let pauseMs = 1; !(await this.#findBeginning()); pauseMs *= 2) {
@@ -116,13 +117,15 @@ export class ShardReader {
     return this.#skipTo(await this.snapshots.newest(this.#state.number));
   }
 
-  /** Takes a copy of a state that another reader in this process has, unless it is of another job. */
-  async skipToCopy(known: ShardState): Promise<void> {
-    if (known.number <= this.#state.number) return;
+  /** Null unless this process has read the shard already. A state of another job is not decoded. */
+  async #copyKnown(): Promise<ShardState | null> {
+    const { ports, summariesUntil = Infinity } = this.#context;
+    const known = ports.knownStates?.()[this.#state.shard];
+    if (known === undefined || known.number === 0 || known.number > summariesUntil) return null;
     const steps = encodeSnapshot(captureShard(known, true), '0'.repeat(32), BINARY);
     const bytes = await this.snapshots.inSlices(steps);
     const copy = await this.snapshots.inSlices(decodeSnapshot(bytes, this.#state, BINARY));
-    if (copy.ok) this.#skipTo(copy.state);
+    return copy.ok ? copy.state : null;
   }
 
   #skipTo(beyond: ShardState | null): boolean {
