@@ -49,6 +49,7 @@ interface Opened {
 
 class Session {
   private readonly channel: Channel;
+  private readonly directory: RealDirectory;
   private readonly runner: Runner;
   private readonly follower: LedgerFollower;
   private readonly requests: CallRequests;
@@ -80,6 +81,7 @@ class Session {
     shareLedger(directory, () => (this.ofMaster.length > 0 ? this.ofMaster : states()));
     const ports = portsOf(directory);
     this.channel = channel;
+    this.directory = directory;
     this.runner = line.hasNodes ? new SubmittedNodes(line, directory) : new LocalMaster(line);
     this.follower = new LedgerFollower(ports, { mentioning: [] });
     this.requests = new CallRequests(ports, this.runner, {
@@ -134,13 +136,15 @@ class Session {
   /** Throws a failure only after it has delivered the outcomes from before that. */
   private async poll(): Promise<void> {
     const { failure, calls, follower } = this;
-    const isFirst = follower.epoch === null;
     calls.expireFiles();
-    for await (const change of follower.changes()) {
-      this.newsAtMs = performance.now();
-      calls.note(change);
-    }
-    if (isFirst) calls.noteResults();
+    if (follower.epoch === null) {
+      await follower.advance();
+      calls.noteEnded(this.directory);
+    } else
+      for await (const change of follower.changes()) {
+        this.newsAtMs = performance.now();
+        calls.note(change);
+      }
     calls.readUnseen();
     if (failure !== null) throw failure.error;
     calls.noteLeases(this.runner.workers);

@@ -17,9 +17,10 @@ import type { JobLine } from './job-line.ts';
 import { Outcomes, type Outcome } from './outcomes.ts';
 import type { CallRequests } from './requests.ts';
 import { CallFiles } from '../job/store/call-files.ts';
-import { hasResult } from '../ledger/rules/selection.ts';
+import { ResultRecords } from '../job/results/records.ts';
+import type { SharedDirectory } from '../ports/directory.ts';
 import { invariant } from '../records/assert.ts';
-import type { ItemState } from '../records/items/item.ts';
+import { doneItem, endedIn } from './stored-endings.ts';
 
 /** A record that stays unseen for longer than a client caches a directory was removed. */
 const UNSEEN_MS_MAX = 65_000;
@@ -52,22 +53,12 @@ const itemOf = ({ call, item, name }: OpenCall): NewItem => ({
   ],
 });
 
-const doneItem = (epoch: string, item: string, state: ItemState): EndedItem => ({
-  kind: 'ended',
-  epoch,
-  item,
-  token: state.grants,
-  status: 'done',
-  isCurrent: true,
-  state,
-  ending: undefined,
-});
-
 export class OpenCalls {
   private readonly states: () => readonly ShardState[];
   private readonly channel: Channel;
   private readonly requests: CallRequests;
   private readonly files: CallFiles;
+  private readonly records: ResultRecords;
   private readonly outcomes: Outcomes;
   private readonly history: CallHistory;
   private readonly names = new Map<string, number>();
@@ -91,7 +82,8 @@ export class OpenCalls {
     this.channel = channel;
     this.requests = requests;
     this.files = new CallFiles(output, states, selection);
-    this.outcomes = new Outcomes(output, this.files);
+    this.records = new ResultRecords(output);
+    this.outcomes = new Outcomes(output, this.files, this.records);
     this.history = new CallHistory(values, {
       has: (item) =>
         this.inherited.get(identityIn(item)) === item ||
@@ -113,11 +105,10 @@ export class OpenCalls {
     for (const item of items) this.inherited.set(identityIn(item), item);
   }
 
-  /** Takes the results of the first poll from the shards, because their endings are long to read. */
-  noteResults(): void {
-    for (const { epoch, items } of this.states())
-      for (const [item, state] of items.started())
-        if (hasResult(state)) this.note(doneItem(epoch, item, state));
+  /** For the first poll, which reports no changes. */
+  noteEnded(directory: SharedDirectory): void {
+    for (const shard of this.states())
+      for (const ended of endedIn(shard, directory, this.records)) this.note(ended);
   }
 
   /** The script or another program may have changed files since the last comparison. */

@@ -17,6 +17,9 @@ def double(number):
     with open(f"in/{number % 50}") as file:
         return int(file.read()) * number
 
+def check(pool, function, argument, text):
+    assert text in repr(pool.submit(function, argument).exception())
+
 def current():
     return len(subprocess.check_output(["flockstep", "results", "--current", "--columns", "input"]).split())
 
@@ -83,25 +86,30 @@ test(
   { skip },
   async (t) => {
     const { run, python, observe, opens, current, call, lines } = scriptIn(t);
-    run(python(`{} 'range(${CALLS})'`));
+    const failing = `'check(pool, int, "x", "ValueError")'`;
+    run(python(`{} 'range(${CALLS})' ${failing}`));
 
     run(`printf '#!/bin/sh\\necho >>ran; exit 1' >bin/mkfifo; chmod +x bin/mkfifo`);
-    const unchanged = observe(`${WATCHED} ${python(`{} 'range(${CALLS})'`)}; rm bin/mkfifo`);
+    const unchanged = observe(
+      `${WATCHED} ${python(`{} 'range(${CALLS})' ${failing}`)} && rm bin/mkfifo`,
+    );
     assert.deepEqual(lines('ran'), [], 'no worker host has started');
-    assert.equal(unchanged.keys.size, 0);
+    assert.equal(unchanged.keys.size, 1, 'only the failed call is named');
     assertReadOnce(unchanged.old, opens('\\w+'));
     const isOfCall = (path: string): boolean => /\/results\/.|\/in\/\d+$/.test(path);
     assert.deepEqual(opens('blocking').filter(isOfCall), []);
     assert.ok(new Set(opens('pooled').filter(isOfCall)).size > 50);
     assert.deepEqual(await current(), range(0, CALLS));
 
-    const changed = observe(python(`{} 'range(2, ${CALLS + 3})'`));
-    assert.equal(changed.keys.size, 2 + 3);
+    // The ledger's ending shows that the failure had a record, so the call runs again without it.
+    run('rm -r flockstep-out/failures');
+    const changed = observe(python(`{} 'range(2, ${CALLS + 3})' ${failing}`));
+    assert.equal(changed.keys.size, 2 + 3 + 1, 'the dropped, the new and the failed calls');
     assert.deepEqual(await current(), range(2, CALLS + 3));
 
     // The request is stored before the script ends, and also when it is killed at once.
     const wait = `while current() != ${CALLS}: time.sleep(1)`;
-    assert.equal(observe(python(`{} 'range(${CALLS})' '${wait}'`)).keys.size, 3 + 2);
+    assert.equal(observe(python(`{} 'range(${CALLS})' '${wait}'`)).keys.size, 3 + 1 + 2);
     const kill = 'list(results); os.kill(os.getpid(), signal.SIGKILL)';
     run(`${python(`{} 'range(1, ${CALLS})' '${kill}'`)} | cat`);
     assert.deepEqual(await current(), range(1, CALLS));

@@ -244,8 +244,6 @@ export class ShardFollower {
 
   *#newEndings(): Generator<Ending> {
     yield* this.#endings.values();
-    // The search reads every transaction, and without a text to mention it finds only failures.
-    if (this.#mentioning?.length === 0 && this.state.items.failures().next().done === true) return;
     yield* this.#skippedEndings();
   }
 
