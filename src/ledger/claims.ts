@@ -102,12 +102,17 @@ export class Claims {
   }
 
   /**
-   * Counts this master's failure at once, because its write may be delayed while more items are
-   * claimed.
+   * Counts this master's failure at once. Failures that wait to be published and written would
+   * otherwise count in a row, although successes lay between them.
    */
   recordFailure(
     name: string,
-    { reason, said = '', result, exhausted }: Extract<Request, { kind: 'fail' }>,
+    {
+      reason,
+      said = '',
+      result,
+      exhausted,
+    }: Pick<Extract<Request, { kind: 'fail' }>, 'reason' | 'said' | 'result' | 'exhausted'>,
   ): void {
     if (result === undefined || exhausted !== undefined) return;
     const failure = { name, reason, said };

@@ -355,7 +355,6 @@ export class Ledger {
       ...(delayMs === 0 ? {} : { delay: this.claims.waits.delayOf(delayMs) }),
       ...(exhausted === undefined ? {} : { exhausted }),
     };
-    this.claims.recordFailure(this.item(item)?.name ?? item, request);
     return this.#move(request);
   }
 

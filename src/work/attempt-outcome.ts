@@ -4,7 +4,7 @@
  * decides whether a failed item is retried, and commit/commit.ts makes the outcome durable.
  */
 import { hasSpool, type Attempt, type CommitPath } from '../commit/commit.ts';
-import { FlockstepError, NO_SPACE_ERRNOS } from '../records/errors.ts';
+import { FlockstepError, NO_SPACE_ERRNOS, boundedText } from '../records/errors.ts';
 import type { FailureCause, Interruption } from '../records/items/item.ts';
 import { isMapCall } from '../records/items/map-call.ts';
 import { REPLACED } from '../ledger/rules/lease.ts';
@@ -319,6 +319,8 @@ export class AttemptOutcome {
     const details =
       result === undefined ? {} : { result: attempt.summary, said: lastOutputLine(result) };
     const about = { final, ...this.retryAfter(lease, failure), ...details };
+    const counted = { ...about, reason: boundedText(reason) };
+    this.context.ledger.claims.recordFailure(lease.name ?? lease.item, counted);
     const moved = await this.parts.commit.failure(attempt, reason, about, files);
     if ('lost' in moved) return this.releaseAttempt(lease, result);
     if (moved.ok && moved.phase === 'failed') return this.reportFailed(lease, reason, result);
