@@ -24,7 +24,7 @@ export interface Survey {
   readonly registers: readonly PeerRegister[];
   /** Incarnations whose register changed, or appeared, during the survey. */
   readonly live: readonly string[];
-  /** The paths two levels below the directory of stages, and those in masters' folders, relative to the output directory. */
+  /** The paths two levels below the directory of stages and in masters' folders, relative to the output directory. */
   readonly staged: readonly string[];
   /** The pickles that a Python script or worker had not finished writing, likewise. */
   readonly partialPickles: readonly string[];

@@ -102,8 +102,9 @@ export interface ResultPort {
   upgradeStage?(item: string, token: number): Promise<void>;
   /**
    * Makes the record of a sealed result visible, which is `held` or read from the stage. If another
-   * master has sealed it, first checks its files, and stores those that are only staged. A result of an earlier token or of another job moves to `history/`. A caller that has
-   * built the record passes its `value`, which saves parsing it.
+   * master has sealed it, first checks its files, and stores those that are only staged. A result of
+   * an earlier token or of another job moves to `history/`. A caller that has built the record passes
+   * its `value`, which saves parsing it.
    *
    * Any master may replay this call. It returns 'published' also if exactly this result is already
    * visible, 'duplicate' if the result of a later attempt is, and 'missing' if neither the sealed
