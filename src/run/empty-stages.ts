@@ -1,6 +1,7 @@
 /** Removes the empty directories that the stages of a finished job have left. */
 import { basename, join } from 'node:path';
 import { isDirectoryAt, removeEmptyDirectory, unlinkQuietlySync } from '../fs/durable.ts';
+import { callsFor } from '../fs/file-calls.ts';
 import { listNames } from '../fs/read.ts';
 import { isFlockstepError } from '../records/errors.ts';
 import { markIn, OUT_DIRECTORY, STAGE_DIRECTORY } from '../records/output-layout.ts';
@@ -17,12 +18,13 @@ const removeEmptyFolders = (root: string): void => {
 };
 
 /** A master of another run that needs one of them makes it again (commit/stage.ts). */
-export const removeEmptyStages = (output: string): void => {
+export const removeEmptyStages = async (output: string): Promise<void> => {
   const root = join(output, STAGE_DIRECTORY);
   try {
     if (!isDirectoryAt(root)) return;
     removeEmptyFolders(join(output, OUT_DIRECTORY));
-    for (const name of listNames(root) ?? []) removeEmptyDirectory(join(root, name));
+    const { rmdir } = callsFor(root);
+    await Promise.allSettled((listNames(root) ?? []).map((name) => rmdir(join(root, name))));
     removeEmptyDirectory(root);
   } catch (error) {
     // An empty directory is no reason to fail a job whose work is done.

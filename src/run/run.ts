@@ -156,7 +156,7 @@ const finalText = (settings: Settings, report: Report, part: Part): string => {
 /** What the process that reports the end of the job does first. Resolves to the export's failure, or null. */
 const finishJob = async (settings: Settings, report: Report): Promise<ExportFailure | null> => {
   if (settings.parent !== null || !hasJobEnded(report)) return null;
-  removeEmptyStages(settings.output);
+  await removeEmptyStages(settings.output);
   return settings.exportTo === null ? null : exportAtEnd(settings.exportTo, settings);
 };
 
