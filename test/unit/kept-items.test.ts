@@ -149,3 +149,15 @@ test('a keep from the present selection is refused, and one beside a select coun
   draft.merge();
   assert.deepEqual([state.failedBefore, checkState(withDigest(state))], [1, null]);
 });
+
+test('the older rows of items that were done twice, or run again, are neither kept nor listed', async () => {
+  const state = await finished();
+  const { selector } = runOn(state, 1);
+  const { submit } = ledgerCopy([state], { view: 1, selection: 1, outdated: new Set() }, silentLog);
+  await selector.repeat(newItem(3));
+  await submit(0, { kind: 'claim', count: 1 });
+  await submit(0, { kind: 'complete', item: itemOf(3), token: 2, result: someResult });
+  await selector.repeat(newItem(5));
+  const written = await runOn(state, 2).list(ALL);
+  assert.deepEqual(written.at(-1), { kind: 'keep', from: 1, except: [] });
+});
