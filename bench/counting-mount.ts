@@ -27,6 +27,42 @@ export interface CountingMount {
   close(): Promise<void>;
 }
 
+export interface Mount {
+  readonly point: string;
+  /** The file that has the output of the program. */
+  readonly log: string;
+  readonly close: () => Promise<void>;
+}
+
+/** Runs a FUSE program that shows `back` at `point`, and stays in the foreground. A text says why it has failed. */
+export const openMount = async (
+  command: readonly string[],
+  back: string,
+  point: string,
+): Promise<Mount | string> => {
+  mkdirSync(point);
+  const log = `${point}.requests`;
+  const output = openSync(log, 'a');
+  const words = ['--foreground', '-k', '5', String(LIMIT_SECONDS), ...command];
+  const child = spawn('timeout', words, { stdio: ['ignore', output, output] });
+  closeSync(output);
+  const ended = once(child, 'close').catch(() => undefined);
+  const close = async (): Promise<void> => {
+    child.kill();
+    await ended;
+  };
+  const outside = statSync(back).dev;
+  const deadline = performance.now() + READY_MS_MAX;
+  while (statSync(point).dev === outside) {
+    if (child.exitCode !== null || performance.now() > deadline) {
+      await close();
+      return readFileSync(log, 'utf8').trim().split('\n').at(-1) ?? '';
+    }
+    await delay(20);
+  }
+  return { point, log, close };
+};
+
 /** A text says why there is none. Without `isCounting` the mount is faster, and its counts stay 0. */
 export const openCountingMount = async (
   back: string,
@@ -34,24 +70,10 @@ export const openCountingMount = async (
   isCounting = true,
   more: readonly string[] = [],
 ): Promise<CountingMount | string> => {
-  mkdirSync(point);
-  const told = `${point}.requests`;
-  const log = openSync(told, 'w');
-  const words = ['--foreground', '-k', '5', String(LIMIT_SECONDS), 'bindfs', ...OPTIONS];
-  if (isCounting) words.push('-d');
-  const child = spawn('timeout', [...words, ...more, back, point], { stdio: ['ignore', log, log] });
-  closeSync(log);
-  const ended = once(child, 'close').catch(() => undefined);
-  const outside = statSync(back).dev;
-  const deadline = performance.now() + READY_MS_MAX;
-  while (statSync(point).dev === outside) {
-    if (child.exitCode !== null || performance.now() > deadline) {
-      child.kill();
-      await ended;
-      return `bindfs: ${readFileSync(told, 'utf8').trim().split('\n').at(-1) ?? ''}`;
-    }
-    await delay(20);
-  }
+  const words = ['bindfs', ...OPTIONS, ...(isCounting ? ['-d'] : []), ...more, back, point];
+  const mount = await openMount(words, back, point);
+  if (typeof mount === 'string') return `bindfs: ${mount}`;
+  const told = mount.log;
   const counts = (): Map<string, number> => {
     const found = new Map<string, number>();
     for (const [, kind = ''] of readFileSync(told, 'latin1').matchAll(REQUEST))
@@ -67,9 +89,6 @@ export const openCountingMount = async (
         (sum, [, bytes]) => sum + Number(bytes),
         0,
       ),
-    close: async () => {
-      child.kill();
-      await ended;
-    },
+    close: mount.close,
   };
 };

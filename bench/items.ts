@@ -20,6 +20,8 @@ export const COMMANDS = [
 ] as const;
 /** Of the first command: shows what a run takes besides its items. */
 export const FEW = 10;
+/** Of the first command: what this run takes more than the usual one is the cost of warm items. */
+const LONG_RUN = 10_000;
 const COUNTED = 1000;
 const ROUNDS = 3;
 const RUN_SECONDS_MAX = '600';
@@ -35,6 +37,8 @@ export interface ItemsRow {
   /** One for each of COMMANDS. */
   readonly costs: readonly Cost[];
   readonly fewSeconds: number;
+  /** The processor time of the first command once V8 has optimized the code. Only for the tools of the README. */
+  readonly warmProcessorMs?: number;
   /** For each item; null where nothing can count it here. */
   readonly syncs: number | null;
   readonly files: number | null;
@@ -266,6 +270,15 @@ const costsOf = ({ few, many }: Times, counts: readonly number[]): Cost[] => {
   });
 };
 
+const warmCostOf = (
+  long: Run,
+  { many }: Times,
+  moreItems: number,
+): Pick<ItemsRow, 'warmProcessorMs'> => ({
+  warmProcessorMs:
+    Math.max(0, long.processorMs - medianOf(many[0] ?? [], 'processorMs')) / moreItems,
+});
+
 /** Each contestant meets each command once a round. */
 const takeTurns = (
   ground: Ground,
@@ -284,7 +297,7 @@ const takeTurns = (
 };
 
 /** '' or why a program cannot be used here: what it does with these words, and says then. */
-const refusal = (program: string, words: readonly string[], sign = ''): string => {
+export const refusal = (program: string, words: readonly string[], sign = ''): string => {
   const { error, status, stdout, stderr } = spawnSync(program, words, { encoding: 'utf8' });
   if (error !== undefined) return `${program} is not installed`;
   if (status !== 0) return `${program}: ${stderr.trim().split('\n').at(-1) ?? status}`;
@@ -300,14 +313,20 @@ export const benchItems = async (options: { short: boolean }): Promise<ItemsPart
   const contestants = all.filter(({ why }) => why === '');
   const counts = COMMANDS.map(({ items, fewest }) => (options.short ? fewest : items));
   const counted = options.short ? (counts[0] ?? 0) : COUNTED;
+  const long = options.short ? 2 * counted : LONG_RUN;
   const scratch = mkdtempSync(join(tmpdir(), 'flockstep-bench-'));
   const files = join(scratch, 'files');
   const ground = { scratch, files, seen: files };
   try {
     mkdirSync(files);
-    for (const items of new Set([FEW, counted, ...counts])) makeInput(ground, items);
+    for (const items of new Set([FEW, counted, long, ...counts])) makeInput(ground, items);
     const rounds = options.short ? 1 : ROUNDS;
     const times = takeTurns(ground, contestants, counts, rounds);
+    const warm = contestants.map((each, index) =>
+      SHORT.some(({ name }) => name === each.name)
+        ? warmCostOf(run(ground, each, long), times[index] as Times, long - (counts[0] ?? 0))
+        : {},
+    );
     const requests = await countRequests(ground, contestants, counted);
     const rows = contestants.map((contestant, index): ItemsRow => {
       const { few = [], many = [] } = times[index] ?? {};
@@ -315,6 +334,7 @@ export const benchItems = async (options: { short: boolean }): Promise<ItemsPart
         runBy: contestant.name,
         costs: costsOf({ few, many }, counts),
         fewSeconds: medianOf(few, 'seconds'),
+        ...warm[index],
         syncs:
           noTrace === '' && contestant.usesSockets !== true
             ? forItem(counted, (items) => countSyncs(ground, contestant, items))

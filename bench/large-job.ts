@@ -22,7 +22,7 @@ import { layout } from '../src/records/layout.ts';
 import { outputLayout, tableName } from '../src/records/output-layout.ts';
 import { buildResult, type Result } from '../src/records/result.ts';
 import { newItemOf } from '../src/work/input-import.ts';
-import { environment, FLOCKSTEP } from './product.ts';
+import { environment, THIS_BUILD, type Build } from './product.ts';
 import { ContentIndex } from '../src/job/store/content-index.ts';
 import { writeWithParents } from '../src/fs/user-files.ts';
 import type { OutputFile } from '../src/ports/results.ts';
@@ -135,12 +135,18 @@ export const makeLargeJob = async (
     items,
     done = items,
     hasFiles = false,
-  }: { readonly items: number; readonly done?: number; readonly hasFiles?: boolean },
+    build = THIS_BUILD,
+  }: {
+    readonly items: number;
+    readonly done?: number;
+    readonly hasFiles?: boolean;
+    readonly build?: Build;
+  },
 ): Promise<string> => {
   const [list, output] = [join(directory, 'list'), resolve(directory, 'out')];
   mkdirSync(directory, { recursive: true });
   writeFileSync(list, '1\n');
-  const [program = '', ...words] = [...FLOCKSTEP, ...LARGE_JOB_LINE];
+  const [program = '', ...words] = [...build.command, ...LARGE_JOB_LINE];
   execFileSync(program, words, { cwd: directory, env: environment(), stdio: 'pipe' });
   writeFileSync(list, Array.from({ length: items }, (_, index) => `${index + 1}\n`).join(''));
   let column = '';

@@ -1,13 +1,13 @@
 /** What each command costs on jobs of several sizes, whose items are open or done. */
-import { spawn } from 'node:child_process';
+import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { LARGE_JOB_LINE, makeLargeJob } from './large-job.ts';
 import { processorMsOfTree, stopMaster } from './processes.ts';
-import { environment, FLOCKSTEP } from './product.ts';
+import { environment, FLOCKSTEP, THIS_BUILD, type Build } from './product.ts';
+import { inScratch } from './scratch.ts';
 
 interface Cost {
   readonly name: string;
@@ -114,30 +114,59 @@ const measureOpen = async (cwd: string, items: number): Promise<Cost[]> => {
   ];
 };
 
-const measureDone = async (cwd: string, items: number): Promise<Cost[]> => {
-  const output = await makeLargeJob(cwd, { items });
+interface Options {
+  readonly short: boolean;
+  /** A directory that large-job.ts has made. A copy of it replaces the job of its size. */
+  readonly job?: string | undefined;
+}
+
+const makeDone = async (
+  cwd: string,
+  items: number,
+  { job }: Options,
+  build: Build,
+): Promise<void> => {
+  const isGiven =
+    job !== undefined && readFileSync(join(job, 'list'), 'utf8').endsWith(`\n${items}\n`);
+  if (isGiven) execFileSync('cp', ['-a', `${job}/.`, cwd]);
+  else await makeLargeJob(cwd, { items, build });
+};
+
+const RESULTS = ['results', 'out', '--csv'];
+
+const measureListings = async (cwd: string, { command }: Build): Promise<Cost[]> => [
+  await measureProgram(cwd, '`results --csv`', [...command, ...RESULTS]),
+  await measureProgram(cwd, '`results --csv` again', [...command, ...RESULTS]),
+];
+
+const measureDone = async (cwd: string, items: number, options: Options): Promise<Cost[]> => {
+  await makeDone(cwd, items, options, THIS_BUILD);
   return [
-    await measure(cwd, '`status`', ['status', output]),
+    await measure(cwd, '`status`', ['status', 'out']),
+    ...(await measureListings(cwd, THIS_BUILD)),
     await measure(cwd, 'the same `run` line again', LARGE_JOB_LINE),
-    await measure(cwd, '`results --csv`', ['results', output, '--csv']),
-    await measure(cwd, '`results --csv` again', ['results', output, '--csv']),
-    await measure(cwd, '`report`', ['report', output, '-o', 'report.html']),
+    await measure(cwd, '`results --csv` after that run', RESULTS),
+    await measure(cwd, '`report`', ['report', 'out', '-o', 'report.html']),
   ];
 };
 
-export const benchLarge = async (
-  kind: 'open' | 'done',
-  { short }: { readonly short: boolean },
-): Promise<LargePart> => {
-  if (!existsSync(TIME)) return { jobs: [], skipped: [`large jobs, because ${TIME} is missing`] };
+const SKIPPED: LargePart = { jobs: [], skipped: [`large jobs, because ${TIME} is missing`] };
+
+/** The two listings of the largest done job, to compare another build. */
+export const benchListings = async (options: Options, build: Build): Promise<LargePart> => {
+  if (!existsSync(TIME)) return SKIPPED;
+  const items = Math.max(...(options.short ? SHORT_SIZES : SIZES));
+  return inScratch(async (cwd) => {
+    await makeDone(cwd, items, options, build);
+    return { jobs: [{ items, costs: await measureListings(cwd, build) }], skipped: [] };
+  });
+};
+
+export const benchLarge = async (kind: 'open' | 'done', options: Options): Promise<LargePart> => {
+  if (!existsSync(TIME)) return SKIPPED;
+  const costsOf = kind === 'open' ? measureOpen : measureDone;
   const jobs: LargePart['jobs'][number][] = [];
-  for (const items of short ? SHORT_SIZES : SIZES) {
-    const cwd = mkdtempSync(join(tmpdir(), 'flockstep-bench-'));
-    try {
-      jobs.push({ items, costs: await (kind === 'open' ? measureOpen : measureDone)(cwd, items) });
-    } finally {
-      rmSync(cwd, { recursive: true, force: true });
-    }
-  }
+  for (const items of options.short ? SHORT_SIZES : SIZES)
+    jobs.push({ items, costs: await inScratch((cwd) => costsOf(cwd, items, options)) });
   return { jobs, skipped: [] };
 };

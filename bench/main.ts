@@ -1,12 +1,15 @@
 /**
- * npm run bench [-- --short] [--only NAME…] [--json FILE] [--doc]
+ * npm run bench [-- --short] [--only NAME…] [--json FILE] [--doc] [--beside CHECKOUT] [--job DIRECTORY]
  *
  * Prints what an item costs beside its command, what masters cost that wait, and how busy workers are.
  * `--doc` keeps it in docs/benchmarks.json, from which the page and the README have their figures; what is not measured stays.
+ * `--beside` also prints the figures of another build, for the parts that can measure one, and keeps none of them.
+ * `--job` names a job that large-job.ts has made, which spares `done` the making of that size.
  */
 import { execFileSync } from 'node:child_process';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { availableParallelism, loadavg, tmpdir, totalmem } from 'node:os';
+import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { format, resolveConfig } from 'prettier';
@@ -16,7 +19,7 @@ import { benchFiles } from './files.ts';
 import { benchGroup } from './group.ts';
 import { benchIdle } from './idle.ts';
 import { benchItems } from './items.ts';
-import { benchLarge } from './large.ts';
+import { benchLarge, benchListings } from './large.ts';
 import { benchOperations } from './operations.ts';
 import {
   busyText,
@@ -28,17 +31,23 @@ import {
   pipelineText,
   pythonText,
   renewalText,
+  serverText,
+  unchangedText,
   type BenchRecord,
 } from './page.ts';
 import { benchPipeline } from './pipeline.ts';
+import { buildIn, type Build } from './product.ts';
 import { benchPython } from './python.ts';
 import { benchRenewal } from './renewal.ts';
 import { benchResume } from './resume.ts';
+import { benchServer } from './server.ts';
 import { benchSpace } from './space.ts';
+import { benchUnchanged } from './unchanged.ts';
 
 const NAMES = [
   'items',
   'files',
+  'server',
   'space',
   'idle',
   'busy',
@@ -47,6 +56,7 @@ const NAMES = [
   'pipeline',
   'open',
   'done',
+  'unchanged',
   'group',
   'operations',
   'renewal',
@@ -87,6 +97,8 @@ const readArguments = () => {
         short: { type: 'boolean', default: false },
         only: { type: 'string', multiple: true, default: [] },
         json: { type: 'string' },
+        beside: { type: 'string' },
+        job: { type: 'string' },
         doc: { type: 'boolean', default: false },
       },
     });
@@ -104,6 +116,10 @@ for (const name of names)
     refuse(`there is no part ${name}; there are ${NAMES.join(', ')}`);
 const isWanted = (name: (typeof NAMES)[number]): boolean =>
   names.length === 0 || names.includes(name);
+
+const other = values.beside === undefined ? null : buildIn(resolve(values.beside));
+if (other?.command.every((path) => existsSync(path)) === false)
+  refuse(`${values.beside} is not built`);
 
 const where = {
   measuredOn: new Date().toISOString().slice(0, 10),
@@ -127,7 +143,13 @@ const tell = async (part: BenchRecord, text: string): Promise<void> => {
   if (values.doc) keep(record);
 };
 
-const options = { short: values.short };
+const tellOfOther = async (textOf: (build: Build) => Promise<string>): Promise<void> => {
+  if (other === null) return;
+  const text = `The same with the build in \`${values.beside}\`. ${await textOf(other)}`;
+  process.stdout.write(`${await formatted(text)}\n`);
+};
+
+const options = { short: values.short, job: values.job };
 if (isWanted('items')) {
   const items = { ...where, ...(await benchItems(options)) };
   await tell({ schema: SCHEMA, items }, itemsText(items));
@@ -135,6 +157,13 @@ if (isWanted('items')) {
 if (isWanted('files')) {
   const files = { ...where, ...(await benchFiles(options)) };
   await tell({ schema: SCHEMA, files }, idleText(files));
+}
+if (isWanted('server')) {
+  const server = { ...where, ...(await benchServer(options)) };
+  await tell({ schema: SCHEMA, server }, serverText(server));
+  await tellOfOther(async (build) =>
+    serverText({ ...where, ...(await benchServer(options, build)) }),
+  );
 }
 if (isWanted('space')) {
   const space = { ...where, ...(await benchSpace(options)) };
@@ -155,6 +184,9 @@ if (isWanted('python')) {
 if (isWanted('resume')) {
   const resume = { ...where, ...(await benchResume(options)) };
   await tell({ schema: SCHEMA, resume }, idleText(resume));
+  await tellOfOther(async (build) =>
+    idleText({ ...where, ...(await benchResume(options, build)) }),
+  );
 }
 if (isWanted('pipeline')) {
   const pipeline = { ...where, ...benchPipeline(options) };
@@ -163,6 +195,17 @@ if (isWanted('pipeline')) {
 for (const kind of (['open', 'done'] as const).filter(isWanted)) {
   const part = { ...where, ...(await benchLarge(kind, options)) };
   await tell({ schema: SCHEMA, [kind]: part }, largeText(part));
+}
+if (isWanted('done'))
+  await tellOfOther(async (build) =>
+    largeText({ ...where, ...(await benchListings(options, build)) }),
+  );
+if (isWanted('unchanged')) {
+  const unchanged = { ...where, ...(await benchUnchanged(options)) };
+  await tell({ schema: SCHEMA, unchanged }, unchangedText(unchanged));
+  await tellOfOther(async (build) =>
+    unchangedText({ ...where, ...(await benchUnchanged(options, build)) }),
+  );
 }
 if (isWanted('group')) {
   const group = { ...where, ...(await benchGroup(options)) };

@@ -8,6 +8,8 @@ import type { OperationsPart } from './operations.ts';
 import type { PipelinePart } from './pipeline.ts';
 import type { PythonPart } from './python.ts';
 import type { RenewalPart } from './renewal.ts';
+import type { ServerCost, ServerPart } from './server.ts';
+import type { UnchangedPart } from './unchanged.ts';
 
 interface Where {
   readonly measuredOn: string;
@@ -22,6 +24,8 @@ export interface BenchRecord {
   readonly schema: 'flockstep-bench-v2';
   readonly items?: ItemsPart & Where;
   readonly files?: IdlePart & Where;
+  readonly server?: ServerPart & Where;
+  readonly unchanged?: UnchangedPart & Where;
   readonly space?: IdlePart & Where;
   readonly idle?: IdlePart & Where;
   readonly busy?: BusyPart & Where;
@@ -55,6 +59,15 @@ const whereText = (where: Where): string =>
 const skippedText = ({ skipped }: { readonly skipped: readonly string[] }): string[] =>
   skipped.map((text) => `Skipped: ${text}.`);
 
+const warmText = ({ rows }: ItemsPart): string[] => {
+  const costs = rows.flatMap(({ runBy, warmProcessorMs: ms }) =>
+    ms === undefined ? [] : [`${runBy} ${figure(ms)}`],
+  );
+  return costs.length === 0
+    ? []
+    : [`A warm ${COMMANDS[0].name} item takes, in CPU ms: ${costs.join('; ')}.`];
+};
+
 export const itemsText = (part: ItemsPart & Where): string =>
   [
     `${whereText(part)} Each time is ${part.rounds === 1 ? 'from one run' : `the median of ${part.rounds} runs`}.`,
@@ -72,8 +85,56 @@ export const itemsText = (part: ItemsPart & Where): string =>
     ),
     `A short run of ${FEW} items, including start and end, takes: ` +
       `${part.rows.map((row) => `${row.runBy} ${figure(row.fewSeconds)} s`).join('; ')}.`,
+    ...warmText(part),
     ...skippedText(part),
   ].join('\n\n');
+
+const serverSetting = ({ delayMs, workers, commandSeconds }: ServerPart): string =>
+  `server ${delayMs} ms away, ${workers} commands of ${commandSeconds} s at once`;
+
+export const serverText = (part: ServerPart & Where): string => {
+  const xargs = part.rows.find(({ runBy }) => runBy === '`xargs`');
+  const cellsOf = (cost: ServerCost, beside: ServerCost | undefined): string[] => [
+    figure(cost.perSecond),
+    beside === undefined ? '' : (cost.perSecond / beside.perSecond).toFixed(2),
+    figure(cost.seconds),
+    cost.waits.toFixed(1),
+    cost.blocking?.toFixed(1) ?? '',
+  ];
+  const rows = (['file', 'from'] as const).flatMap((step) =>
+    part.rows.map((row) => [
+      step === 'file' ? 'writes a file' : 'copies it (`--from`)',
+      row.runBy,
+      ...cellsOf(row[step], xargs?.[step]),
+    ]),
+  );
+  const headings = [
+    'a command',
+    'run by',
+    'items/s',
+    '× `xargs`',
+    'whole run: s',
+    'waits',
+    'of the main thread',
+  ];
+  return [
+    `${whereText(part)} Each row is one run of ${part.items} items, with the ${serverSetting(part)}.`,
+    ...(rows.length === 0 ? [] : [table(headings, rows)]),
+    ...skippedText(part),
+  ].join('\n\n');
+};
+
+const sizeOf = (items: number): string => items.toLocaleString('en').replaceAll(',', ' ');
+
+export const unchangedText = (part: UnchangedPart & Where): string => {
+  const rows = part.rows.map(({ name, processorSeconds, megabytes, writtenKilobytes }) => [
+    name,
+    ...[processorSeconds, megabytes, writtenKilobytes].map(figure),
+  ]);
+  const headings = [`${sizeOf(part.items)} done items`, 'CPU s', 'MB', 'kB written'];
+  const tables = rows.length === 0 ? [] : [table(headings, rows)];
+  return [whereText(part), ...tables, ...skippedText(part)].join('\n\n');
+};
 
 export const idleText = (part: IdlePart & Where): string =>
   [
@@ -118,7 +179,6 @@ export const pythonText = (part: PythonPart & Where): string => {
 
 export const largeText = (part: LargePart & Where): string => {
   const { jobs } = part;
-  const sizeOf = (items: number): string => items.toLocaleString('en').replaceAll(',', ' ');
   const headings = jobs.flatMap(({ items }) => [`${sizeOf(items)} items: CPU s`, 'MB']);
   const rows = (jobs[0]?.costs ?? []).map(({ name }, at) => [
     name,
@@ -220,6 +280,8 @@ export const renewalText = (part: RenewalPart & Where): string =>
 export const performanceBlocks = ({
   items,
   files,
+  server,
+  unchanged,
   space,
   idle,
   busy,
@@ -234,6 +296,8 @@ export const performanceBlocks = ({
 }: BenchRecord): Record<string, string> => ({
   items: items === undefined ? 'Not measured.' : itemsText(items),
   files: files === undefined ? 'Not measured.' : idleText(files),
+  server: server === undefined ? 'Not measured.' : serverText(server),
+  unchanged: unchanged === undefined ? 'Not measured.' : unchangedText(unchanged),
   space: space === undefined ? 'Not measured.' : idleText(space),
   idle: idle === undefined ? 'Not measured.' : idleText(idle),
   busy: busy === undefined ? 'Not measured.' : busyText(busy),
@@ -263,22 +327,45 @@ const IN_README = [
   ['`xargs -P2`', '`xargs`'],
 ] as const;
 
-export const readmeBlocks = ({ items }: BenchRecord): Record<string, string> => {
-  const rows = IN_README.flatMap(([runBy, name]) =>
-    (items?.rows ?? [])
-      .filter((row) => row.runBy === runBy)
-      .map(({ costs: [quickest, short], fewSeconds }) => [
-        name,
-        `${figure(quickest?.processorMs ?? null)} ms`,
-        figure(short?.perSecond ?? null),
-        `${figure(fewSeconds)} s`,
-      ]),
+const localTable = (items: ItemsPart | undefined): string[] => {
+  const found = IN_README.flatMap(([runBy, name]) =>
+    (items?.rows ?? []).filter((row) => row.runBy === runBy).map((row) => ({ ...row, name })),
+  );
+  const hasWarm = found.every(({ warmProcessorMs }) => warmProcessorMs !== undefined);
+  const rows = found.map(
+    ({ name, costs: [quickest, short], warmProcessorMs = null, fewSeconds }) => [
+      name,
+      `${figure(quickest?.processorMs ?? null)} ms`,
+      ...(hasWarm ? [`${figure(warmProcessorMs)} ms`] : []),
+      figure(short?.perSecond ?? null),
+      `${figure(fewSeconds)} s`,
+    ],
   );
   const headings = [
     'two commands at once, run by',
     `processor time for one ${COMMANDS[0].name}`,
+    ...(hasWarm ? [`the same after ${COMMANDS[0].items} items`] : []),
     `commands of ${COMMANDS[1].name} per second`,
     `a whole run of ${FEW} items`,
   ];
-  return { cost: rows.length === 0 ? 'Not measured.' : table(headings, rows) };
+  return rows.length === 0 ? [] : [table(headings, rows)];
 };
+
+const serverTable = (server: ServerPart | undefined): string[] => {
+  if (server === undefined || server.rows.length === 0) return [];
+  const headings = [
+    `simulated file ${serverSetting(server)}, run by`,
+    'commands that write a file, per second',
+    'commands of a second step, per second',
+  ];
+  const rows = server.rows.map(({ runBy, file, from }) => [
+    runBy,
+    figure(file.perSecond),
+    figure(from.perSecond),
+  ]);
+  return [table(headings, rows)];
+};
+
+export const readmeBlocks = ({ items, server }: BenchRecord): Record<string, string> => ({
+  cost: [...localTable(items), ...serverTable(server)].join('\n\n') || 'Not measured.',
+});

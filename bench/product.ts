@@ -1,10 +1,21 @@
 /** The built command line, as the benchmarks run it. */
+import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
-export const FLOCKSTEP: readonly string[] = [
-  process.execPath,
-  fileURLToPath(new URL('../src/cli/main.js', import.meta.url)),
-];
+export interface Build {
+  readonly command: readonly string[];
+  /** The directory of the Python package. */
+  readonly python: string;
+}
+
+/** The build in a checkout of the project. */
+export const buildIn = (checkout: string): Build => ({
+  command: [process.execPath, join(checkout, 'dist/src/cli/main.js')],
+  python: join(checkout, 'src/python'),
+});
+
+export const THIS_BUILD = buildIn(fileURLToPath(new URL('../..', import.meta.url)));
+export const FLOCKSTEP = THIS_BUILD.command;
 
 const LAUNCHERS = /^(FLOCKSTEP|SLURM|PMI|PMIX|PBS|LSB|LSF|OMPI|FLUX|JSM)_/;
 

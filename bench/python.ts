@@ -6,11 +6,10 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { shellWords } from '../src/words/words.ts';
 import { ISOLATED_PYTHON } from './items.ts';
-import { environment, FLOCKSTEP } from './product.ts';
+import { environment, THIS_BUILD, type Build } from './product.ts';
 
 const pathOf = (name: string): string => fileURLToPath(new URL(`../../${name}`, import.meta.url));
 
-const PYTHONPATH = ['src/python', 'bench'].map(pathOf).join(':');
 const TOOLS = [
   { name: 'flockstep', needs: 'cloudpickle' },
   { name: 'Dask', needs: 'distributed' },
@@ -38,10 +37,13 @@ export interface PythonPart {
 }
 
 /** The variables with which Python finds the package, and the package finds the built command. */
-export const packageVariables = (cwd: string): Record<string, string> => {
+export const packageVariables = (
+  cwd: string,
+  build: Build = THIS_BUILD,
+): Record<string, string> => {
   const command = join(cwd, 'command');
-  writeFileSync(command, `#!/bin/sh\nexec ${shellWords(FLOCKSTEP)} "$@"\n`, { mode: 0o755 });
-  return { FLOCKSTEP: command, PYTHONPATH };
+  writeFileSync(command, `#!/bin/sh\nexec ${shellWords(build.command)} "$@"\n`, { mode: 0o755 });
+  return { FLOCKSTEP: command, PYTHONPATH: `${build.python}:${pathOf('bench')}` };
 };
 
 const time = (tool: string, calls: number, seconds: number): Timing => {

@@ -5,6 +5,7 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { IdlePart } from './idle.ts';
 import { measureProgram, TIME } from './large.ts';
+import type { Build } from './product.ts';
 import { packageVariables } from './python.ts';
 import { inScratch } from './scratch.ts';
 
@@ -20,13 +21,16 @@ with open("totals", "a") as totals:
     print(total, file=totals)
 `;
 
-export const benchResume = async ({ short }: { readonly short: boolean }): Promise<IdlePart> => {
+export const benchResume = async (
+  { short }: { readonly short: boolean },
+  build?: Build,
+): Promise<IdlePart> => {
   if (!existsSync(TIME) || spawnSync('python3', ['-c', 'import cloudpickle']).status !== 0)
     return { rows: [], skipped: [`resuming, which needs ${TIME} and cloudpickle`] };
   const calls = short ? 100 : 100_000;
   return inScratch(async (cwd) => {
     writeFileSync(join(cwd, 'sweep.py'), scriptOf(calls));
-    const variables = Object.entries(packageVariables(cwd)).map((pair) => pair.join('='));
+    const variables = Object.entries(packageVariables(cwd, build)).map((pair) => pair.join('='));
     const rows: IdlePart['rows'][number][] = [];
     for (const name of [`first run of ${calls} calls`, 'the same script again']) {
       const cost = await measureProgram(cwd, name, ['env', ...variables, 'python3', 'sweep.py']);

@@ -5,7 +5,8 @@ import { readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { test } from 'node:test';
 import { promisify } from 'node:util';
-import type { BenchRecord } from '../../bench/page.ts';
+import { readmeBlocks, type BenchRecord } from '../../bench/page.ts';
+import type { ServerCost } from '../../bench/server.ts';
 import { temporaryDirectory } from '../support/fs.ts';
 import { isLong } from '../support/long.ts';
 
@@ -27,11 +28,12 @@ test('the shortest benchmark of items has a figure in every cell, or names what 
       (name) => !name.includes('parallel') || !isSkipped(name),
     ),
   );
-  for (const { runBy, costs, fewSeconds, files, ...counted } of rows) {
+  for (const { runBy, costs, fewSeconds, files, warmProcessorMs = -1, ...counted } of rows) {
     assert.equal(costs.length, 3, runBy);
     const times = costs.flatMap(({ perSecond, processorMs }) => [perSecond, processorMs]);
     for (const time of [...times, fewSeconds])
       assert.ok(Number.isFinite(time) && time > 0, `${runBy}: ${time}`);
+    assert.ok(warmProcessorMs >= 0, runBy);
     assert.ok(files !== null && files >= 0, runBy);
     for (const [what, count] of Object.entries(counted))
       assert.ok(count === null ? isSkipped(what) : count >= 0, `${runBy}: ${what} ${count}`);
@@ -52,6 +54,38 @@ if (isLong)
     assert.equal(rows.filter(({ value }) => value > 0).length, 5);
   });
 
+test('the shortest benchmark of a slow server counts the waits of each tool, or names what is skipped', async (t) => {
+  const json = join(temporaryDirectory(t), 'result.json');
+  await run(process.execPath, [main, '--short', '--only', 'server', '--json', json]);
+
+  const record = JSON.parse(readFileSync(json, 'utf8')) as BenchRecord;
+  const { rows = [], skipped = [] } = record.server ?? {};
+  if (rows.length === 0) return t.skip(skipped.join());
+  const [ours, xargs] = [rows[0], rows.at(-1)];
+  // A shell creates and writes its file, and opens the one that it copies.
+  assert.deepEqual([xargs?.file.waits, xargs?.from.waits, xargs?.file.blocking], [2, 3, null]);
+  for (const { perSecond = 0, waits = 0, blocking } of [
+    ours?.file ?? {},
+    ours?.from ?? {},
+  ] as Partial<ServerCost>[])
+    assert.ok(perSecond > 0 && (blocking ?? 0) > 0 && waits > (blocking ?? 0));
+  assert.match(readmeBlocks(record)['cost'] ?? '', /^\| flockstep \| [0-9.]+ \| [0-9.]+ \|$/m);
+});
+
+if (isLong)
+  test('the shortest benchmark of unchanged runs measures another build too, and keeps only its own', async (t) => {
+    const json = join(temporaryDirectory(t), 'result.json');
+    const beside = ['--beside', resolve(main, '../../..')];
+    const words = [main, '--short', '--only', 'unchanged', ...beside, '--json', json];
+    const { stdout } = await run(process.execPath, words);
+
+    const { unchanged } = JSON.parse(readFileSync(json, 'utf8')) as BenchRecord;
+    const { rows = [], skipped = [] } = unchanged ?? {};
+    if (skipped.length > 0) return t.skip(skipped.join());
+    assert.equal(rows.filter((row) => row.processorSeconds * row.writtenKilobytes > 0).length, 4);
+    assert.equal(stdout.match(/a further unchanged run/g)?.length, 2);
+  });
+
 // This one needs four masters, each on a mount of its own.
 if (isLong)
   test('the shortest benchmark of busy workers has both figures, or names what is skipped', async (t) => {
@@ -67,7 +101,7 @@ if (isLong)
       assert.ok(busyPercent > 0 && busyPercent <= 100 && pauseSeconds > 0, name);
   });
 
-// These measure 22 commands, each in a process of its own.
+// These measure 23 commands, each in a process of its own.
 if (isLong)
   test('the shortest benchmarks of large jobs have a time and a memory for each command', async (t) => {
     const json = join(temporaryDirectory(t), 'result.json');
@@ -77,7 +111,7 @@ if (isLong)
     assert.ok(open !== undefined);
     if (open.skipped.length > 0) return t.skip(open.skipped.join());
     const costs = [open, done].flatMap((part) => part?.jobs[0]?.costs ?? []);
-    assert.equal(costs.length, 22);
+    assert.equal(costs.length, 23);
     for (const { name, processorSeconds, megabytes, firstRowSeconds = 1 } of costs)
       assert.ok(processorSeconds > 0 && megabytes > 0 && firstRowSeconds > 0, name);
   });
@@ -125,7 +159,7 @@ test('a part that is not there is refused in one line that names those that are'
     assert.equal(code, 2);
     assert.equal(
       stderr,
-      'bench: there is no part control; there are items, files, space, idle, busy, python, resume, pipeline, open, done, group, operations, renewal\n',
+      'bench: there is no part control; there are items, files, server, space, idle, busy, python, resume, pipeline, open, done, unchanged, group, operations, renewal\n',
     );
     return true;
   });

@@ -99,9 +99,10 @@ test('a listing outlasts a run that selects the same items, and no other run', a
       selection: view,
       shards: history.states.length,
     };
-    const ledger = history.world.ledger(run, { dead: false });
+    const ledger = history.world.ledger({ ...run, keptItemsMin: 0 }, { dead: false });
     await ledger.recover();
-    await ledger.add(inputs.filter((_, at) => named.includes(at)));
+    await ledger.add(ledger.inputs.noteKept(inputs.filter((_, at) => named.includes(at))));
+    await ledger.inputs.kept.write();
     await ledger.stop();
     return read();
   };

@@ -36,13 +36,19 @@ export const ROW_KEYS = Object.keys(BLANK) as readonly (keyof ItemResult)[];
 
 type Encoded = [Entry['rank'], Entry['selection'], Entry['watchedNs'], unknown[], unknown[]];
 
-const encode = ({ row, rank, selection, watchedNs }: Entry): string =>
-  JSON.stringify([rank, selection, watchedNs, ROW_KEYS.map((key) => row[key]), row.fields ?? []]);
+/** The content of most items is their key, and is then left out. */
+const encode = ({ row, rank, selection, watchedNs }: Entry): string => {
+  const values = ROW_KEYS.map((key) =>
+    key === 'content' && row.content === row.item ? null : row[key],
+  );
+  return JSON.stringify([rank, selection, watchedNs, values, row.fields ?? []]);
+};
 
 const decode = (encoded: Encoded, hasFields: boolean): Entry => {
   const [rank, selection, watchedNs, values, fields] = encoded;
   const row: Record<string, unknown> = hasFields ? { ...BLANK_WITH_FIELDS, fields } : { ...BLANK };
   for (let at = 0; at < ROW_KEYS.length; at++) row[ROW_KEYS[at] as string] = values[at];
+  row['content'] ??= row['item'];
   return { row: row as unknown as ItemResult, rank, selection, watchedNs };
 };
 

@@ -119,6 +119,36 @@ const readDigests = async ({ ports, view: { epoch } }: JobReader): Promise<Ledge
   return ledgerDigests(shards);
 };
 
+/** Parts of this size fit into the memory that the shards have left, and one buffer for all would not. */
+const PART_BYTES = 1024 * 1024;
+
+/** Returns a function that gives the next bytes, or null if the bytes do not fit their digest. */
+const readBody = (
+  { directory }: JobReader,
+  path: string,
+  { offset, sha256 }: { readonly offset: number; readonly sha256: string },
+): ((size: number) => Uint8Array) | null => {
+  const parts: Uint8Array[] = [];
+  const sum = createHash('sha256');
+  for (let at = offset; at < SNAPSHOT_BYTES_MAX; at += PART_BYTES) {
+    const part = directory.readPart(path, at, PART_BYTES) ?? new Uint8Array();
+    sum.update(part);
+    parts.push(part);
+    if (part.length < PART_BYTES) break;
+  }
+  if (sum.digest('hex') !== sha256) return null;
+  let end = 0;
+  return (size) => {
+    const [first, start] = [Math.floor(end / PART_BYTES), end % PART_BYTES];
+    end += size;
+    const spanned = parts.slice(first, Math.ceil(end / PART_BYTES));
+    const pieces = spanned.map((part, at) => part.subarray(at === 0 ? start : 0));
+    return pieces.length === 1
+      ? (pieces[0] as Uint8Array).subarray(0, size)
+      : Buffer.concat(pieces, size);
+  };
+};
+
 const read = async (job: JobReader, needed: Scope): Promise<Listing | null> => {
   const { directory, view } = job;
   const path = layout.listing(view.epoch);
@@ -133,10 +163,8 @@ const read = async (job: JobReader, needed: Scope): Promise<Listing | null> => {
   if (!isInLog(job, shards)) return null;
   const digests = await readDigests(job);
   if (basis !== basisOf(needed, digests)) return null;
-  const body = directory.readPart(path, line.length, SNAPSHOT_BYTES_MAX);
-  if (body === null || contentDigest(body) !== sha256) return null;
-  let offset = 0;
-  const take = (size: number): Uint8Array => body.subarray(offset, (offset += size));
+  const take = readBody(job, path, { offset: line.length, sha256 });
+  if (take === null) return null;
   const contents = JSON.parse(inflateRawSync(take(contentsBytes)).toString()) as Contents;
   const runs = contents.runs.map(({ status, sizes }) => ({ status, blocks: sizes.map(take) }));
   const samples = contents.samples.map((row) => (needed.fields ? row : { ...row, fields: [] }));

@@ -188,7 +188,7 @@ export class CallFiles {
           const fields = outcomeFieldsOf(records.ofFinished({ epoch, item, token }), this.output);
           if (fields !== null) yield { item, token, selection, fields };
         } catch (error) {
-          // losses.ts reports a record that cannot be read.
+          // loss-search.ts reports a record that cannot be read.
           if (!isFlockstepError(error)) throw error;
         }
   }

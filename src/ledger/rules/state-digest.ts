@@ -46,9 +46,9 @@ const sumsOfDone = ({ items, selection }: ShardState): Record<keyof LedgerDigest
   const row = new DataView(new ArrayBuffer(STORED_ROW_BYTES + RECORD_BYTES));
   const sums = { attempts: new Sum(), items: new Sum() };
   for (let entry = 0; entry < done.count; entry++) {
-    rows.store(entry, row, 0);
     // A summary omits superseded rows.
-    if (done.items < done.count && done.findKey(row, 0) !== entry) continue;
+    if (!done.isNewest(entry)) continue;
+    rows.store(entry, row, 0);
     const end = rows.hasRecord(entry) ? row.byteLength : MARK_AT;
     let low = 0;
     let high = 0;
@@ -57,7 +57,7 @@ const sumsOfDone = ({ items, selection }: ShardState): Record<keyof LedgerDigest
       high = mix(high, row.getInt32(at), HIGH_FACTOR);
     }
     sums.attempts.add(low, high);
-    const marked = row.getUint32(MARK_AT);
+    const marked = done.selection(entry);
     const word = marked >= selection ? PRESENT : marked;
     sums.items.add(mix(low, word, LOW_FACTOR), mix(high, word, HIGH_FACTOR));
   }
