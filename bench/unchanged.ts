@@ -49,7 +49,7 @@ export const benchUnchanged = async (
       const cost = await measureProgram(cwd, name, [...build.command, ...LARGE_JOB_LINE]);
       rows.push({ ...cost, writtenKilobytes: bytesSince(output, beganMs) / 1000 });
     }
-    const [program = '', ...words] = [...build.command, 'status', output, '--json'];
+    const [program, ...words] = [...build.command, 'status', output, '--json'];
     const status = execFileSync(program, words, { env: environment(), encoding: 'utf8' });
     assert.match(status, new RegExp(`"done":${items + 2}\\b`));
     return { items, rows, skipped: [] };
