@@ -10,7 +10,8 @@ export interface Build {
 
 /** The build in a checkout of the project. */
 export const buildIn = (checkout: string): Build => ({
-  command: [process.execPath, join(checkout, 'dist/src/cli/main.js')],
+  // The file begins as a shell script, which sizes the thread pool of a master.
+  command: [join(checkout, 'dist/src/cli/main.js')],
   python: join(checkout, 'src/python'),
 });
 

@@ -643,8 +643,8 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'clean-search-outlasts-a-cut-table',
     file: 'job/store/store-names.ts',
-    text: '`${size} ${mtimeNs}`',
-    replacement: '`${typeof size} ${mtimeNs}`',
+    text: '`${status.size} ${modifiedUsOf(status)}`',
+    replacement: '`${modifiedUsOf(status)}`',
     tests: ['process/loss-search'],
     pattern: /cut table/,
   },

@@ -24,6 +24,11 @@ type Attempt = Pick<EndedItem, 'epoch' | 'item' | 'token'>;
 
 const withOpenFile = limitTo(64);
 
+const orNull = (error: unknown): null => {
+  if (isFlockstepError(error)) return null;
+  throw error;
+};
+
 const fileOf = ({ item }: Attempt, status: Status): string =>
   status === 'done' ? outputLayout.result(item) : outputLayout.failure(item);
 
@@ -98,11 +103,9 @@ export class ResultRecords {
     return this.#inTables(attempt, 'done');
   }
 
-  /** The record in the file of a done item, read without blocking. Null unless it is of this attempt. */
-  async readFile(attempt: Attempt): Promise<Result | null> {
-    const path = this.#output.hostPath(fileOf(attempt, 'done'));
-    const record = resultIn(await readWholeFile(path, RESULT_BYTES_MAX));
-    return isOf(attempt, record) ? record : null;
+  /** Makes the index of the tables without blocking. After an error, the next search of them reports it. */
+  async indexTables(): Promise<void> {
+    await this.#tables.done.updateWith(this.#reader).catch(orNull);
   }
 
   /**
@@ -110,12 +113,8 @@ export class ResultRecords {
    * that is elsewhere or cannot be read: `ofFinished` finds it, or throws the error.
    */
   async readFinished(attempts: readonly Attempt[]): Promise<(Result | null)[]> {
-    const orNull = (error: unknown): null => {
-      if (isFlockstepError(error)) return null;
-      throw error;
-    };
     if (attempts.length === 0) return [];
-    await this.#tables.done.updateWith(this.#reader).catch(orNull);
+    await this.indexTables();
     return Promise.all(attempts.map((attempt) => this.#readPublished(attempt).catch(orNull)));
   }
 
@@ -124,7 +123,9 @@ export class ResultRecords {
       const record = resultIn(await this.#reader.line(line));
       if (record?.item === attempt.item) return record;
     }
-    return withOpenFile(() => this.readFile(attempt));
+    const path = this.#output.hostPath(fileOf(attempt, 'done'));
+    const record = resultIn(await withOpenFile(() => readWholeFile(path, RESULT_BYTES_MAX)));
+    return isOf(attempt, record) ? record : null;
   }
 
   /** Whether all contents that the record names are in `files/`. */

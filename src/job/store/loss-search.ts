@@ -65,6 +65,7 @@ class Search {
   }
 
   async addLosses(items: FinishedItems, losses: Map<string, Found>): Promise<void> {
+    await this.#records.indexTables();
     const doubtful: Attempt[] = [];
     const judgeDoubtful = async (): Promise<void> => {
       const attempts = doubtful.splice(0);
@@ -127,19 +128,17 @@ class Search {
   }
 
   async #read(attempt: Attempt): Promise<Result | null> {
-    const isFile = this.#isListed(outputLayout.result(attempt.item));
-    const inFile = isFile ? await this.#records.readFile(attempt) : null;
+    const [published = null] = await this.#records.readFinished([attempt]);
     // Any other record may be in a place that was not listed, such as `history/`.
-    this.isConfirmed &&= inFile !== null || this.#isInTable(attempt);
-    return inFile ?? this.#records.ofFinished(attempt);
+    this.isConfirmed &&= published !== null && this.#hasRecord(attempt);
+    return published ?? this.#records.ofFinished(attempt);
   }
 
   #hasRecord(attempt: Attempt): boolean {
-    return this.#isListed(outputLayout.result(attempt.item)) || this.#isInTable(attempt);
-  }
-
-  #isInTable(attempt: Attempt): boolean {
-    return this.#records.linesOf(attempt, 'done').length > 0;
+    return (
+      this.#records.linesOf(attempt, 'done').length > 0 ||
+      this.#isListed(outputLayout.result(attempt.item))
+    );
   }
 
   #isListed(path: string): boolean {

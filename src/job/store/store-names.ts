@@ -2,6 +2,7 @@
 import { hash } from 'node:crypto';
 import { constants } from 'node:fs';
 import { callsFor, type FileCalls } from '../../fs/file-calls.ts';
+import { modifiedUsOf } from '../../fs/file-stamp.ts';
 import { yieldIfDue } from '../../fs/listing.ts';
 import { closeWith, isAbsent, openWith } from '../../fs/read.ts';
 import { errnoOf } from '../../records/errors.ts';
@@ -25,8 +26,8 @@ const namesIn = (calls: FileCalls, path: string): Promise<string[]> =>
 const stampOf = async (calls: FileCalls, path: string): Promise<string> => {
   const descriptor = await openWith(calls, path, constants.O_RDONLY | constants.O_NONBLOCK);
   try {
-    const { size, mtimeNs } = await calls.fstat(descriptor);
-    return `${size} ${mtimeNs}`;
+    const status = await calls.fstat(descriptor);
+    return `${status.size} ${modifiedUsOf(status)}`;
   } finally {
     await closeWith(calls, descriptor);
   }
