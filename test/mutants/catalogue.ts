@@ -951,8 +951,8 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'replaced-reference-passes-for-a-log',
     file: 'inputs/word-files.ts',
-    text: 'tailOf(file)?.equals(tail) === true',
-    replacement: 'tailOf(file) !== null',
+    text: 'now?.equals(tail) === true',
+    replacement: 'now !== null',
     tests: ['unit/word-files'],
   },
   {
