@@ -52,11 +52,11 @@ export class ProgramWatch {
   versions: readonly ProgramVersion[] = [];
   /** The last look that was asked for. */
   looked: Promise<void>;
-  private readonly files: ReadonlyMap<string, string>;
+  private readonly files: Promise<ReadonlyMap<string, string>>;
   private readonly looks = new Batcher(() => this.update());
 
   /** `files` maps each word that names a program to its file. */
-  constructor(files: ReadonlyMap<string, string>) {
+  constructor(files: Promise<ReadonlyMap<string, string>>) {
     this.files = files;
     this.looked = this.look();
   }
@@ -67,7 +67,7 @@ export class ProgramWatch {
   }
 
   private async update(): Promise<void> {
-    const now = [...this.files].map(async ([name, file], at) => {
+    const now = [...(await this.files)].map(async ([name, file], at) => {
       const version = this.versions[at];
       const path = version?.path ?? bytesOfText(file);
       const status = await statusAt(path, version?.status ?? null);

@@ -34,7 +34,7 @@ interface Watched {
  * after `forget`.
  */
 export const realVersions = (
-  findPrograms: () => ReadonlyMap<string, string>,
+  findPrograms: () => Promise<ReadonlyMap<string, string>>,
   { constants = [], fileWords = () => () => [], warn = () => undefined }: Watched = {},
 ): VersionsPort & { readonly forget: () => void } => {
   const finder = new FileFinder();

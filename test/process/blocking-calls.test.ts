@@ -61,6 +61,15 @@ test('a named file that is being recalled holds up only its item', async (contex
   assert.deepEqual(shell.lines('ran'), ['offline', 'online']);
 });
 
+test('a run waits for the recall of a file that every command names', async (context) => {
+  const shell = distantShell(context);
+  shell.write('offline.ref', 'reference');
+  const run = shell.start('run --output out', 'cat offline.ref; echo {}', ':::', 'a');
+  await shell.untilLines('awaited', 1);
+  shell.write('recalled');
+  assert.equal((await run.ended).status, 0);
+});
+
 test('later inputs, small and large, pass one that is being recalled', async (context) => {
   const shell = distantShell(context);
   for (const name of ['offline', 'the-large']) shell.write(`in/${name}`, name.repeat(200_000));

@@ -2,7 +2,8 @@
  * `node --import=file://…/distant-files.js` imitates a file server: no mount has a local type. At the
  * exit, the file `blocking` in the working directory lists each blocking call below that directory.
  *
- * A file whose name begins with "offline" is on tape. A read of it returns only once `recalled` exists.
+ * A file whose name begins with "offline" is on tape. A read of it makes `awaited`, and returns
+ * only once `recalled` exists.
  */
 import fs from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
@@ -48,6 +49,7 @@ for (const name of Object.keys(fs).filter((each) => each.endsWith('Sync')))
 
 intercept('read', (real, words) => {
   const read = (): unknown => (isOffline(words[0]) ? setTimeout(read, 20) : real(...words));
+  if (isOffline(words[0])) writeFileSync(`${directory}/awaited`, 'yes\n');
   read();
 });
 

@@ -24,7 +24,7 @@ test('a program that is edited and restored under a command counts as unknown; a
     fs.utimesSync(path, 1000, 1000);
   };
   write('first');
-  const port = realVersions(() => new Map([['./solve', path]]));
+  const port = realVersions(async () => new Map([['./solve', path]]));
   const during = async (action: () => unknown): Promise<string | undefined> => {
     const programsRun = await port.beginCommand();
     await programsRun();

@@ -7,10 +7,11 @@
  * start themselves.
  */
 import { hash } from 'node:crypto';
-import { closeSync, openSync, readSync, statSync } from 'node:fs';
+import { statSync } from 'node:fs';
 import { basename } from 'node:path';
 import { SETUP_PROGRAM } from '../../records/items/item.ts';
 import { hashFile } from '../../fs/content.ts';
+import { pooledInputCalls } from '../../fs/input-calls.ts';
 import type { Program } from '../../records/record-kinds.ts';
 import { locateProgram } from '../../process/locate-program.ts';
 import { bytesOfText, escapeRawBytes } from '../../words/bytes.ts';
@@ -35,14 +36,15 @@ const isRegularFile = (path: string): boolean => {
   }
 };
 
-const beginsAsProgram = (path: string): boolean => {
+/** The read may start the recall of a data file. */
+const beginsAsProgram = async (path: string): Promise<boolean> => {
   const head = Buffer.alloc(4);
   try {
-    const descriptor = openSync(bytesOfText(path), 'r');
+    const descriptor = await pooledInputCalls.open(bytesOfText(path), 'r');
     try {
-      readSync(descriptor, head, 0, head.length, 0);
+      await pooledInputCalls.read(descriptor, head, 0);
     } finally {
-      closeSync(descriptor);
+      await pooledInputCalls.close(descriptor);
     }
   } catch {
     return false;
@@ -52,23 +54,26 @@ const beginsAsProgram = (path: string): boolean => {
 };
 
 /** Returns the file of the program that `word` names, or null. */
-const programAt = (
+const programAt = async (
   word: string,
   path: string | undefined,
   { isRun, isScript }: { isRun: boolean; isScript: boolean },
-): string | null => {
+): Promise<string | null> => {
   const { file } = locateProgram(word, path);
   if (file !== null && (isRun || !word.includes('/'))) return file;
   if (!isRegularFile(word)) return null;
-  return isScript || SCRIPT_EXTENSION.test(word) || beginsAsProgram(word) ? word : null;
+  return isScript || SCRIPT_EXTENSION.test(word) || (await beginsAsProgram(word)) ? word : null;
 };
 
-const filesIn = (command: readonly string[], environment: Environment): Map<string, string> => {
+const filesIn = async (
+  command: readonly string[],
+  environment: Environment,
+): Promise<Map<string, string>> => {
   const files = new Map<string, string>();
   const split = command.flatMap((argument) => [
     ...new Set([argument, ...argument.split(SEPARATORS)]),
   ]);
-  const add = (words: readonly string[], isSplit: boolean): void => {
+  const add = async (words: readonly string[], isSplit: boolean): Promise<void> => {
     let awaitsScript = false;
     for (const [index, word] of words.slice(0, WORDS_MAX).entries()) {
       if (word === '' || word.startsWith('-') || Buffer.byteLength(word) > WORD_BYTES_MAX) continue;
@@ -76,14 +81,14 @@ const filesIn = (command: readonly string[], environment: Environment): Map<stri
         isRun: index === 0 || (isSplit && word.startsWith('./')),
         isScript: awaitsScript,
       };
-      const file = files.get(word) ?? programAt(word, environment['PATH'], how);
+      const file = files.get(word) ?? (await programAt(word, environment['PATH'], how));
       if (file !== null && files.size < PROGRAMS_MAX) files.set(word, file);
       awaitsScript = INTERPRETER.test(basename(word));
     }
   };
-  add(split, true);
+  await add(split, true);
   for (const { words } of [...scriptCommands(command, environment)].slice(0, WORDS_MAX))
-    add(words, false);
+    await add(words, false);
   return files;
 };
 
@@ -91,14 +96,14 @@ const filesIn = (command: readonly string[], environment: Environment): Map<stri
  * Maps each word that names a program to its file. A word that means another file in the environment
  * `afterSetup` gets a name of its own, so that nobody compares it with the file in the master's PATH.
  */
-export const programFiles = (
+export const programFiles = async (
   command: readonly string[],
   afterSetup?: Environment,
-): Map<string, string> => {
-  const own = filesIn(command, exactEnvironment());
+): Promise<Map<string, string>> => {
+  const own = await filesIn(command, exactEnvironment());
   if (afterSetup === undefined) return own;
   return new Map(
-    [...filesIn(command, afterSetup)].map(([word, file]) => [
+    [...(await filesIn(command, afterSetup))].map(([word, file]) => [
       file === word || file === own.get(word) ? word : `${word} (from --setup)`,
       file,
     ]),
@@ -112,7 +117,7 @@ export const setupAsProgram = (setup: string | undefined): Program[] =>
 /** Omits programs that cannot be read. */
 export const programsOf = async (command: readonly string[]): Promise<Program[]> => {
   const programs: Program[] = [];
-  for (const [name, file] of programFiles(command)) {
+  for (const [name, file] of await programFiles(command)) {
     const found = await hashFile(bytesOfText(file), {
       maxBytes: Number.MAX_SAFE_INTEGER,
       follow: true,
