@@ -223,8 +223,8 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'named-file-is-read-on-the-event-loop',
     file: 'inputs/word-files.ts',
-    text: 'const calls = pooledInputCalls;',
-    replacement: "const calls = (await import('../fs/file-calls.ts')).blockingCalls;",
+    text: 'await calls.read(descriptor, tail, ',
+    replacement: "process.getBuiltinModule('fs').readSync(descriptor, tail, 0, tail.length, ",
     tests: ['process/blocking-calls'],
     pattern: /named file that is being recalled/,
   },
