@@ -1,5 +1,9 @@
 /** Real masters whose lock begins to lie, fail or hang while they work: all of them stop, alike. */
+import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
+import { placeOfJob } from '../../src/job/locate.ts';
+import { gatherFacts } from '../../src/job/why/facts.ts';
+import { whyRecord } from '../../src/text/why-record.ts';
 import { GRANTED_TWICE, LOCK_HANGS, ONE_LOCK_PER_CLIENT } from '../support/lock-failures.ts';
 import { breakJob, NO_TIMEOUTS } from '../support/renewal-failure.ts';
 import type { Job } from '../support/renewal-job.ts';
@@ -75,7 +79,7 @@ describe('a lock that breaks in flight', { skip: shimMissing, concurrency: 2 }, 
 
   for (const { name, masters, rule, ranks, text, hangs = false } of FAULTS)
     it(`stops every master with 70 and the same counts: ${name}`, async (context) => {
-      await breakJob(context, {
+      const { dir } = await breakJob(context, {
         name,
         job: { masters, settings: hangs ? {} : NO_TIMEOUTS, preload: shim.environment.LD_PRELOAD },
         strike: (job) => {
@@ -84,5 +88,9 @@ describe('a lock that breaks in flight', { skip: shimMissing, concurrency: 2 }, 
         },
         text,
       });
+      const seen = await gatherFacts(placeOfJob(dir, {}), () => undefined);
+      const [cause] = whyRecord(seen, []).causes;
+      assert.match(cause?.text ?? '', /exit status 70, because the proof of the lock failed/);
+      assert.match(cause?.text ?? '', text);
     });
 });

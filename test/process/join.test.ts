@@ -9,6 +9,7 @@ import { openResult } from '../../src/records/result.ts';
 import { startCluster } from 'flockstep/testing';
 import { makeGround, type Ground } from './cli-helpers.ts';
 import { command } from '../support/command.ts';
+import { parsePrometheus, valueOf } from '../support/prometheus.ts';
 import { isLong } from '../support/long.ts';
 
 const optionsOf = (ground: Ground, size: number, rank: number): JoinOptions => ({
@@ -69,6 +70,20 @@ test('two members share inputs, exchange values, and end together', async (conte
   assert.deepEqual(
     (await Promise.all(clusters.map((cluster) => cluster.ended))).map(({ exitCode }) => exitCode),
     [0, 0],
+  );
+});
+
+test('a member keeps the metrics of its calls in a file', async (context) => {
+  const ground = makeGround(context, 0);
+  const metrics = joinPath(ground.path, 'member.prom');
+  const [member] = await members(context, ground, 1, { metrics });
+  const end = await member?.leave();
+  assert.deepEqual(end, { exitCode: 0, error: null });
+  const samples = parsePrometheus(readFileSync(metrics, 'utf8'));
+  const names = ['exit_status', 'calls_resent_total', 'reply_cache_max_bytes'];
+  assert.deepEqual(
+    names.map((name) => valueOf(samples, `flockstep_${name}`)),
+    [0, 0, 2 ** 30],
   );
 });
 
