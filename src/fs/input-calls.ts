@@ -3,8 +3,8 @@
  * storage may take minutes to recall it. Such calls get at most half of the thread pool, so that the
  * ledger, the registers and the results always find a thread.
  */
-import type { BigIntStats } from 'node:fs';
-import { realpath } from 'node:fs/promises';
+import { constants, type BigIntStats } from 'node:fs';
+import { copyFile, realpath } from 'node:fs/promises';
 import { poolThreads } from '../process/thread-pool.ts';
 import { blockingCalls, pooledCalls, type FileCalls } from './file-calls.ts';
 import { directoryOf } from './file-names.ts';
@@ -13,7 +13,7 @@ import { limitTo } from './sync-slots.ts';
 
 type Path = string | Buffer;
 
-export const INPUT_THREADS = Math.max(1, Math.floor(poolThreads / 2));
+const INPUT_THREADS = Math.max(1, Math.floor(poolThreads / 2));
 
 const withThread = limitTo(INPUT_THREADS);
 
@@ -26,6 +26,10 @@ export const pooledInputCalls: FileCalls = {
   lstat: (path) => withThread(() => pooledCalls.lstat(path)),
   readlink: (path) => withThread(() => pooledCalls.readlink(path)),
 };
+
+/** Copies a user's file to a new name, which occupies a thread until the copy is whole. */
+export const copyInput = (source: Path, target: Path): Promise<void> =>
+  withThread(() => copyFile(source, target, constants.COPYFILE_EXCL));
 
 const DIRECTORIES_REMEMBERED = 4096;
 const localDirectories = new Map<string, Promise<boolean>>();

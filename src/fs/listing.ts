@@ -6,7 +6,7 @@
  * directory.
  */
 import { opendirSync, type Dirent } from 'node:fs';
-import { readdir } from 'node:fs/promises';
+import { opendir } from 'node:fs/promises';
 import { errnoOf } from '../records/errors.ts';
 import { retryInputRead } from './content.ts';
 import { callsFor } from './file-calls.ts';
@@ -43,16 +43,21 @@ export const yieldIfDue = async (): Promise<void> => {
 const isVanishedEntry = (error: unknown): boolean =>
   errnoOf(error) === 'ENOENT' && (error as NodeJS.ErrnoException).syscall === 'lstat';
 
+/**
+ * `readdir` would queue the lstat of every name without a type at once, ahead of the master's own
+ * calls. An NFS client lists a large directory with types only while its names are being looked up.
+ */
 const readEntries = async (path: string | Buffer, batchSize: number): Promise<Listed[] | null> => {
   const listed = new Map<string, Listed>();
   // Names are read as bytes, because they need not be UTF-8. Node's types lack this option.
   const options = { encoding: 'buffer' as BufferEncoding, bufferSize: batchSize };
-  const directory = opendirSync(path as string, options);
+  const { isQuick } = callsFor(path);
+  const directory = isQuick ? opendirSync(path, options) : await opendir(path, options);
   try {
     for (let count = 1; ; count++) {
       let entry: Dirent | null;
       try {
-        entry = directory.readSync();
+        entry = isQuick ? directory.readSync() : await directory.read();
       } catch (error) {
         if (!isVanishedEntry(error)) throw error;
         if (batchSize > 1) return null;
@@ -64,29 +69,12 @@ const readEntries = async (path: string | Buffer, batchSize: number): Promise<Li
       if (count % ENTRIES_PER_TURN === 0) await yieldToEventLoop();
     }
   } finally {
-    directory.closeSync();
+    if (isQuick) directory.closeSync();
+    else await directory.close();
   }
-};
-
-/** Like `readEntries`, in one trip through the thread pool. */
-const readInPool = async (path: string | Buffer): Promise<Listed[] | null> => {
-  const options = { encoding: 'buffer' as BufferEncoding, withFileTypes: true } as const;
-  const entries = await readdir(path, options).catch((error: unknown) => {
-    if (!isVanishedEntry(error)) throw error;
-    return null;
-  });
-  if (entries === null) return null;
-  const listed = new Map<string, Listed>();
-  for (const [count, entry] of entries.entries()) {
-    const bytes = entry.name as unknown as Buffer;
-    listed.set(bytes.toString('latin1'), { bytes, entry });
-    if ((count + 1) % ENTRIES_PER_TURN === 0) await yieldToEventLoop();
-  }
-  return [...listed.values()];
 };
 
 export const listEntries = (path: string | Buffer): Promise<Listed[]> =>
-  retryInputRead(async () => {
-    const whole = callsFor(path).isQuick ? readEntries(path, BATCH_NAMES) : readInPool(path);
-    return (await whole) ?? (await readEntries(path, 1)) ?? [];
-  });
+  retryInputRead(
+    async () => (await readEntries(path, BATCH_NAMES)) ?? (await readEntries(path, 1)) ?? [],
+  );

@@ -1,8 +1,8 @@
 /**
  * Limits how many files of results one process syncs at once.
  *
- * An fsync occupies a thread of libuv's pool until the disk answers. One thread is always left for
- * the ledger, the proof and the registers, so that a slow disk cannot make a master look dead.
+ * An fsync occupies a thread of libuv's pool until the disk answers. The syncs never take all
+ * threads, so that the ledger, the proof and the registers do not queue behind a backlog of them.
  */
 import { poolThreads } from '../process/thread-pool.ts';
 

@@ -82,7 +82,8 @@ export class NamedFiles {
   private isSampleDue = false;
   private readonly writtenColumns = new Set<string>();
   private readonly readColumns = new Set<string>();
-  private sampled: ReadonlyMap<string, NamedFile | null> = new Map();
+  /** Holds the lookups, because a command may begin while those of the sample are under way. */
+  private sampled: ReadonlyMap<string, ReturnType<FileFinder['find']>> = new Map();
 
   constructor(finder: FileFinder) {
     this.finder = finder;
@@ -100,13 +101,15 @@ export class NamedFiles {
     this.isSampleDue = false;
     const before = new Map<string, NamedFile | null>();
     const after = new Map<string, NamedFile | null>();
+    if (isSample)
+      this.sampled = new Map(values.map(({ value }) => [value, this.finder.find(value)]));
+    const { sampled } = this;
     for (const { name, value } of values) {
-      const shared = this.sampled.get(value);
-      if (isSample || this.writtenColumns.has(name))
-        before.set(value, (await this.finder.find(value)) ?? null);
-      else if (shared) after.set(value, shared);
+      const isOwn = !isSample && this.writtenColumns.has(name);
+      const file = (await (isOwn ? this.finder.find(value) : sampled.get(value))) ?? null;
+      if (isSample || isOwn) before.set(value, file);
+      else if (file !== null) after.set(value, file);
     }
-    if (isSample) this.sampled = before;
     /** The earlier stamps of the files that the user may have corrected under the command. */
     const doubted = new Map<string, NamedFile>();
     const look = async (): Promise<void> => {

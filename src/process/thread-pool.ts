@@ -60,4 +60,8 @@ export const removePoolVariables = (): void => {
 const threadsOf = (poolSize: string | undefined): number =>
   poolSize === undefined ? THREADS_DEFAULT : Number.parseInt(poolSize, 10) || 1;
 
+/** The threads beyond Node's default that each of `masters` masters gets from `poolVariables`. */
+export const addedThreads = (masters: number): number =>
+  threadsOf(poolVariables(masters)[SIZE]) - THREADS_DEFAULT;
+
 export const poolThreads = threadsOf(process.env[SIZE]);

@@ -3,6 +3,7 @@
  * one process for each command, and assumes that what is free now stays free.
  */
 import { readdirSync, readFileSync } from 'node:fs';
+import { addedThreads } from '../process/thread-pool.ts';
 import { FlockstepError } from '../records/errors.ts';
 import { plural } from '../words/words.ts';
 
@@ -42,8 +43,8 @@ export const whyTooLow = ({ masters, workers }: Needs, limits: Limits): string =
   if (limits.files < files)
     return `only ${limits.files} files may be open at once here, and ${who} may need ${files} (ulimit -n ${files})`;
   // A single master is this process, whose threads already run.
-  const running = masters === 1 ? THREADS : 0;
-  const processes = masters * (PROCESSES_OF_MASTER * THREADS + workers) - running;
+  const others = masters === 1 ? -THREADS : addedThreads(masters);
+  const processes = masters * (PROCESSES_OF_MASTER * THREADS + workers + others);
   if (limits.processes < processes)
     return (
       `this user may begin only ${limits.processes} more processes and threads here, ` +

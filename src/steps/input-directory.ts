@@ -2,10 +2,10 @@
  * Makes the directory `{}` of one attempt. It lies in the attempt's stage, so it is private and goes
  * with the stage. Nothing is synced, because each attempt makes its own.
  */
-import { constants } from 'node:fs';
-import { copyFile, stat } from 'node:fs/promises';
+import { stat } from 'node:fs/promises';
 import { basename, dirname } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { copyInput } from '../fs/input-calls.ts';
 import { yieldIfDue } from '../fs/listing.ts';
 import { removeGradually } from '../fs/remove-gradually.ts';
 import { isCoordination } from '../job/locate.ts';
@@ -85,7 +85,7 @@ const putFile = async (
     const bytes = await readStored(path, file.size);
     if (bytes === null) {
       refuseIf(await damage.beforeCopy(path));
-      await copyFile(path, target, constants.COPYFILE_EXCL);
+      await copyInput(path, target);
     } else await tree.write(target, bytes);
   } else {
     refuseIf(await damage.beforeLink(file));
@@ -96,7 +96,7 @@ const putFile = async (
       if (!lacksMode && (await links.link(path, target, mode)))
         return damage.afterLink(path, label);
       refuseIf(await damage.beforeCopy(path));
-      await copyFile(path, target, constants.COPYFILE_EXCL);
+      await copyInput(path, target);
     }
   }
   if (attributes !== undefined) await tree.setAttributes(target, attributes);

@@ -1,6 +1,7 @@
 /** Writes the files of a new input directory. Its calls block only on a local disk. */
 import { constants } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { writeAllWith } from '../fs/durable.ts';
 import { callsFor, type FileCalls } from '../fs/file-calls.ts';
 import { closeWith, openWith } from '../fs/read.ts';
 import { checked, ignoreRefusal, secondsOf } from '../job/results/export-tree.ts';
@@ -48,8 +49,7 @@ export class InputTree {
     const { calls } = this;
     const descriptor = await openWith(calls, target, CREATE_FLAGS);
     try {
-      for (let written = 0; written < bytes.length;)
-        written += await calls.write(descriptor, bytes.subarray(written));
+      await writeAllWith(calls, descriptor, bytes);
     } catch (error) {
       await closeWith(calls, descriptor);
       throw error;

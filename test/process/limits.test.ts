@@ -4,6 +4,7 @@ import { spawnSync } from 'node:child_process';
 import { chmodSync, existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { addedThreads } from '../../src/process/thread-pool.ts';
 import { whyTooLow } from '../../src/site/process-limits.ts';
 import { golden } from '../support/golden.ts';
 import { makeGround } from './cli-helpers.ts';
@@ -21,6 +22,11 @@ test('C9: what is needed grows with masters and workers', (t) => {
   assert.match(whyTooLow({ masters: 1, workers: 64 }, { ...plenty, files: 256 }), /ulimit -n 416/);
   golden(t, whyTooLow(one, { ...plenty, processes: 20 }));
   assert.match(whyTooLow({ masters: 4, workers: 1 }, { ...plenty, processes: 100 }), /4 masters/);
+  const threads = 4 * (37 + addedThreads(4));
+  for (const processes of [threads - 1, threads]) {
+    const why = whyTooLow({ masters: 4, workers: 1 }, { ...plenty, processes });
+    assert.equal(why === '', processes === threads, 'the thread pools of the masters count');
+  }
 });
 
 const isRoot = process.getuid?.() === 0;

@@ -93,8 +93,12 @@ describe('readFresh', () => {
 });
 
 describe('register file', () => {
+  /** A write then sets the length before it returns. */
+  const openForOtherClients = async (test: TestContext): Promise<RealDirectory> =>
+    new RealDirectory((await openFresh(test)).root, { syncRegisters: true });
+
   it('alternates slots and changes its length with every write', async (test) => {
-    const directory = await openFresh(test);
+    const directory = await openForOtherClients(test);
     const register = directory.createRegister('registers/one.json', CAPACITY);
     const path = directory.hostPath('registers/one.json');
     assert.equal(statSync(path).size, 2 * CAPACITY);
@@ -153,7 +157,7 @@ describe('register file', () => {
   });
 
   it('takes over an empty file of its own name: a creation whose reply was lost', async (test) => {
-    const directory = await openFresh(test);
+    const directory = await openForOtherClients(test);
     writeFileSync(directory.hostPath('registers/one'), '');
     const register = directory.createRegister('registers/one', CAPACITY);
     register.write(lineOf('frame', CAPACITY), 2);

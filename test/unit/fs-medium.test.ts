@@ -156,11 +156,13 @@ describe('a register synced behind its writes', () => {
     assert.equal(fs.statSync(path).size, 2 * CAPACITY + 3, 'with the length of the last write');
     held.calls[1]?.(null);
     assert.equal(held.calls.length, 2);
-    register.write(lineOf('4', CAPACITY), 4);
+    for (const sequence of [4, 5]) register.write(lineOf(`${sequence}`, CAPACITY), sequence);
     register.close();
     const [descriptor] = held.numbers;
     assert.ok(readFileSync(`/proc/self/fd/${descriptor}`).length > 0, 'still open for its sync');
     held.calls[2]?.(null);
+    assert.equal(fs.statSync(path).size, 2 * CAPACITY + 5, 'also the last write before the close');
+    held.calls[3]?.(null);
     assert.throws(() => fs.fstatSync(descriptor ?? -1), /EBADF/);
   });
 

@@ -1,17 +1,20 @@
 /** Files that hang leave threads to the master, and a large linked file is read once at most. */
 import assert from 'node:assert/strict';
+import { createHook } from 'node:async_hooks';
 import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { modifiedUsOf } from '../../src/fs/file-stamp.ts';
-import { pooledInputCalls } from '../../src/fs/input-calls.ts';
+import { copyInput, pooledInputCalls } from '../../src/fs/input-calls.ts';
+import { listEntries } from '../../src/fs/listing.ts';
 import { overlapping } from '../../src/inputs/files/overlapping-reads.ts';
 import { poolThreads } from '../../src/process/thread-pool.ts';
 import { DamageCheck, FileHistories } from '../../src/steps/damage.ts';
 import { bytesReadBy } from '../support/bytes-read.ts';
 import { sha256, temporaryDirectory } from '../support/fs.ts';
+import { MountGround, mountsMissing } from '../support/mounts.ts';
 import { waitUntil } from '../support/wait.ts';
 
 test('more hanging calls on inputs than the pool has threads leave a thread to other calls', async (context) => {
@@ -27,6 +30,34 @@ test('more hanging calls on inputs than the pool has threads leave a thread to o
     for (const descriptor of [...(await Promise.all(opens)), writer]) fs.closeSync(descriptor);
   }
 });
+
+test('copies of inputs never take all threads', async (context) => {
+  const source = join(temporaryDirectory(context), 'source');
+  fs.writeFileSync(source, 'x');
+  const copies = Array.from({ length: poolThreads }, (_, at) => copyInput(source, source + at));
+  const requests = process.getActiveResourcesInfo().filter((kind) => kind === 'FSReqPromise');
+  await Promise.all(copies);
+  assert.ok(requests.length > 0 && requests.length < poolThreads, `${requests.length} at once`);
+});
+
+test(
+  'a listing without types does not queue a call for each name',
+  { skip: mountsMissing },
+  async (context) => {
+    const ground = new MountGround(context);
+    const [image, directory] = [`${ground.root}/image`, `${ground.root}/untyped`];
+    execFileSync('mkfs.ext4', ['-q', '-O', '^filetype', image, '16M']);
+    const why = ground.mount('untyped', ['-o', 'loop', image]);
+    if (why !== '') return context.skip(why);
+    for (let name = 0; name < 1000; name++) fs.writeFileSync(`${directory}/${name}`, '');
+    let requests = 0;
+    const hook = createHook({ init: (_, kind) => (requests += Number(kind.startsWith('FSREQ'))) });
+    hook.enable();
+    const listed = await listEntries(directory).finally(() => hook.disable());
+    assert.equal(listed.filter(({ entry }) => entry.isFile()).length, 1000);
+    assert.ok(requests < 100, `${requests} requests`);
+  },
+);
 
 test('reads overlap, and their entries keep their order', async () => {
   const files = Array.from({ length: 60 }, (_, index) => index);

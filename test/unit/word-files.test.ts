@@ -119,6 +119,22 @@ test('quick commands do not each look at a file that they share, as a word or as
   assert.equal(await lookupsAfter(20), await lookupsAfter(200));
 });
 
+test('commands that begin together after an edit of their shared value all record the new file', async (t) => {
+  const path = join(ground(t).inputs, 'reference');
+  const values = new NamedFiles(new FileFinder());
+  const run = async (): Promise<unknown> => {
+    const command = await values.begin([{ name: 'ref', value: path }]);
+    command.end();
+    return command.files();
+  };
+  writeFileSync(path, 'old');
+  for (let count = 0; count < 20; count += 1) await run();
+  writeFileSync(path, 'edited');
+  values.expire();
+  for (const files of await Promise.all([run(), run()]))
+    assert.deepEqual(files, [namedFileNow(path)]);
+});
+
 test('a row’s file that changes under its command makes it outdated once, if other rows only read', async (t) => {
   const { inputs } = ground(t);
   const files = new NamedFiles(new FileFinder());

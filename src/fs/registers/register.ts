@@ -107,9 +107,9 @@ class RegisterFile implements RegisterWriter {
       const isDue = this.#syncing === 'again';
       this.#syncing = 'no';
       this.#syncError ??= error;
+      if (isDue && error === null) this.#syncInBackground(descriptor);
       // If `close` was called during the sync, it left the descriptor to be closed here.
-      if (this.#descriptor === null) closeQuietly(descriptor);
-      else if (isDue && error === null) this.#syncInBackground(descriptor);
+      else if (this.#descriptor === null) closeQuietly(descriptor);
     };
     ftruncate(descriptor, this.#length, (error) => (error ? end(error) : fsync(descriptor, end)));
   }
