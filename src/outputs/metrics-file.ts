@@ -15,11 +15,26 @@ const RECENT_MS = 60_000;
 /** Deadline for the final write. */
 const FINAL_WRITE_MS = 30_000;
 
-/** All masters take part in the same renewals, so their counts are not summed. */
+/**
+ * All masters take part in the same renewals, so their counts are not summed. Each counter is the highest
+ * of any master, because Prometheus takes a decrease for a restart.
+ */
+const mergeRenewals = (all: readonly Figures[]): Figures['renewals'] => {
+  const each = all.flatMap((figures) => figures.renewals ?? []);
+  const [latest] = each.toSorted((a, b) => b.attempts - a.attempts || b.failures - a.failures);
+  if (latest === undefined) return undefined;
+  const highest = (key: 'successes' | 'failures' | 'totalSeconds'): number =>
+    Math.max(...each.map((counters) => counters[key]));
+  return {
+    ...latest,
+    successes: highest('successes'),
+    failures: highest('failures'),
+    totalSeconds: highest('totalSeconds'),
+  };
+};
+
 const mergeCounters = (all: readonly Figures[]): Pick<Figures, 'renewals' | 'calls'> => {
-  const [renewals] = all
-    .flatMap((figures) => figures.renewals ?? [])
-    .toSorted((a, b) => b.attempts - a.attempts || b.failures - a.failures);
+  const renewals = mergeRenewals(all);
   const calls = all.flatMap((figures) => figures.calls ?? []);
   const sum = (key: keyof (typeof calls)[number]): number =>
     calls.reduce((total, each) => total + each[key], 0);

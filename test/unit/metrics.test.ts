@@ -122,6 +122,13 @@ test('the masters of a host share their renewals, and add up their calls', () =>
   assert.equal(valueOf(samples, 'flockstep_renewal_last_failure_info', { cause }), 1);
 });
 
+test('the time of renewals does not decrease when another master of the host reports first', () => {
+  const secondsOf = (...all: (typeof RENEWALS)[]): number | undefined =>
+    mergeFigures(all.map((renewals) => ({ ...FIGURES, renewals }))).renewals?.totalSeconds;
+  assert.equal(secondsOf(RENEWALS, { ...RENEWALS, totalSeconds: 2 }), 3);
+  assert.equal(secondsOf(RENEWALS, { ...RENEWALS, attempts: 6, totalSeconds: 2.25 }), 3);
+});
+
 test('the counters of a master that joins again do not decrease', () => {
   const published: unknown[] = [];
   const publisher = new FiguresPublisher(1, (told) => {
