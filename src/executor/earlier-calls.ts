@@ -4,9 +4,10 @@ import { openSubmission } from '../api/steering/queued.ts';
 import type { RealDirectory } from '../fs/directory.ts';
 import { findJob, portsOf } from '../job/open.ts';
 import { lastSelection } from '../ledger/selection/selections.ts';
-import { readAddition } from '../steering/additions.ts';
+import { additionsOf, belongsTo, readAddition } from '../steering/additions.ts';
 import { itemRequests, readLogEnd } from '../steering/log.ts';
-import { storeCancel } from '../steering/store.ts';
+import { doneIn, listedSets } from '../steering/rules/kept.ts';
+import { storeAdd, storeCancel } from '../steering/store.ts';
 
 /**
  * Resolves to the items that an open submission may still run. The calls of one that was stopped in
@@ -29,4 +30,27 @@ export const takeOverCalls = async (directory: RealDirectory): Promise<string[]>
     else inherited.push(items);
   }
   return inherited.flat();
+};
+
+/**
+ * Call this before a script begins a selection of its own. Later batch jobs of an open submission apply
+ * its requests again, and a request that lists only exceptions no longer covers a call that this script
+ * makes too. So this stores the keys of the calls that such requests cover now.
+ */
+export const listKeptCalls = async (directory: RealDirectory): Promise<void> => {
+  const submission = await openSubmission(directory);
+  const job = submission && (await findJob(directory));
+  if (submission === null || job?.hasLedger() !== true) return;
+  const { ports, view } = job;
+  const { selection } = await lastSelection(directory, view.epoch);
+  const run = { epoch: view.epoch, selection };
+  // Otherwise the last selection is that of a script which has stored them already.
+  if (!(await belongsTo(directory, run))([submission.record.view + 1])) return;
+  const end = await readLogEnd(ports, run.epoch);
+  const keys = new Set<string>();
+  for await (const { kept } of additionsOf(ports, run, { end, until: end.position }))
+    if (kept?.since !== undefined)
+      for (const { item } of doneIn((await job.ledger()).states, kept)) keys.add(item);
+  for (const kept of listedSets([...keys]))
+    await storeAdd(ports, run.epoch, [], { retryFailed: false, kept });
 };

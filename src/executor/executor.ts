@@ -24,7 +24,7 @@ import { refuseUsage } from '../records/errors.ts';
 import { PYTHON_FOLDER } from '../records/items/python-call.ts';
 import { failedOutcome } from '../run/run.ts';
 import { Channel, type Request } from './channel.ts';
-import { takeOverCalls } from './earlier-calls.ts';
+import { listKeptCalls, takeOverCalls } from './earlier-calls.ts';
 import { JobLine } from './job-line.ts';
 import { LocalMaster } from './local-master.ts';
 import { OpenCalls } from './open-calls.ts';
@@ -216,6 +216,7 @@ export const executor = async (words: readonly string[]): Promise<number> => {
   try {
     const line = new JobLine(words.slice(1));
     const opened = await openDirectories(line);
+    if (!line.hasNodes) await listKeptCalls(opened.directory);
     await new Session(line, opened, channel).run(await takeOverCalls(opened.directory));
     return 0;
   } catch (cause) {

@@ -8,7 +8,13 @@
  */
 import type { ShardState } from '../ledger/rules/ledger.ts';
 import { KEPT_ITEMS_MIN } from '../ledger/selection/selector.ts';
-import { KEPT_KEYS_MAX, keptSetOf, keysIn, type KeptSet } from '../steering/rules/kept.ts';
+import {
+  KEPT_KEYS_MAX,
+  keptSetOf,
+  keysIn,
+  listedSets,
+  type KeptSet,
+} from '../steering/rules/kept.ts';
 
 const LOOK_MS = 1_000;
 const SHORT_KEYS_MAX = 1_000;
@@ -55,10 +61,7 @@ export class KeptCalls {
     this.keys = new Set();
     clearInterval(this.timer);
     this.timer = undefined;
-    if (keysIn(set) <= KEPT_KEYS_MAX) return [set];
-    return Array.from({ length: Math.ceil(keys.length / KEPT_KEYS_MAX) }, (_, part) => ({
-      keys: keys.slice(part * KEPT_KEYS_MAX, (part + 1) * KEPT_KEYS_MAX),
-    }));
+    return keysIn(set) <= KEPT_KEYS_MAX ? [set] : listedSets(keys);
   }
 
   private describe(): KeptSet {

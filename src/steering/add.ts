@@ -6,7 +6,7 @@ import { hasResult, isSelected } from '../ledger/rules/selection.ts';
 import { CorrectedInputs } from '../ledger/selection/corrected-inputs.ts';
 import type { Selector } from '../ledger/selection/selector.ts';
 import { belongsTo, readList } from './additions.ts';
-import { unselectedIn, type KeptSet } from './rules/kept.ts';
+import { unselectedIn, type AppliedSet } from './rules/kept.ts';
 import type { RequestOf } from './rules/state.ts';
 import { fenceShardsOf, type SteeredLedger } from './target.ts';
 
@@ -58,7 +58,7 @@ const retry = async (selector: Selector, items: readonly string[]): Promise<numb
   return outcomes.filter(({ kind }) => kind === 'moved').length;
 };
 
-export const selectKept = (selector: Selector, kept: KeptSet): Promise<void> => {
+export const selectKept = (selector: Selector, kept: AppliedSet): Promise<void> => {
   for (const item of unselectedIn(selector.states, kept)) selector.kept.note(item);
   return selector.kept.write();
 };

@@ -15,7 +15,7 @@ import type { SharedDirectory } from '../ports/directory.ts';
 import type { Random } from '../ports/random.ts';
 import { damagedRecord, readRecord } from '../ports/record-reader.ts';
 import type { NewItem } from '../ledger/rules/requests.ts';
-import type { KeptSet } from './rules/kept.ts';
+import type { AppliedSet, KeptSet } from './rules/kept.ts';
 import { itemRequests, type LogEnd } from './log.ts';
 import { inputOptionsOf, listInJob } from '../ledger/selection/selections.ts';
 
@@ -26,7 +26,7 @@ const BOUND = { maxBytes: ADDITION_BYTES_MAX };
 export interface AddedList {
   readonly items: NewItem[];
   /** Done items, which are only selected. */
-  readonly kept: KeptSet | undefined;
+  readonly kept: AppliedSet | undefined;
 }
 
 /** Resolves to the digest that names the list. */
@@ -127,6 +127,11 @@ export async function* additionsOf(
     if (request.kind === 'add' && position <= until) additions.push(request);
   if (additions.length === 0) return;
   const belongs = await belongsTo(directory, run);
-  for (const { addition, selections } of additions)
-    if (belongs(selections)) yield await readList(ports, epoch, addition);
+  for (const { addition, selections } of additions) {
+    if (!belongs(selections)) continue;
+    const { items, kept } = await readList(ports, epoch, addition);
+    const storedIn = Math.min(...selections);
+    const isForeign = (selection: number): boolean => selection > storedIn && !belongs([selection]);
+    yield { items, kept: kept && { ...kept, isForeign } };
+  }
 }

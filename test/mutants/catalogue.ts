@@ -174,6 +174,22 @@ export const MUTANTS: readonly Mutant[] = [
     pattern: /selects exactly those/,
   },
   {
+    name: 'batch-job-selects-the-calls-of-another-script',
+    file: 'steering/additions.ts',
+    text: 'selection > storedIn && !belongs([selection])',
+    replacement: 'selection < storedIn && !belongs([selection])',
+    tests: ['process/python-resume'],
+    pattern: /with nodes/,
+  },
+  {
+    name: 'batch-job-loses-a-call-that-another-script-has-made',
+    file: 'executor/earlier-calls.ts',
+    text: 'kept?.since !== undefined',
+    replacement: 'kept !== undefined && kept.since === undefined',
+    tests: ['process/python-resume'],
+    pattern: /with nodes/,
+  },
+  {
     name: 'table-lines-are-indexed-twice',
     file: 'job/results/table-index.ts',
     text: '      if (table.indexedBytes !== from) continue;\n',

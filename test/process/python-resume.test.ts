@@ -28,6 +28,10 @@ def begin(batch_job, call):
         time.sleep(0.2)
     subprocess.run(["begin", str(batch_job)], check=True)
 
+def outlast_batch_job(pool):
+    for name in "abc":
+        pool.submit(os.system, f"[ -e again ] || warn-master # {name}")
+
 def main(options, numbers, ending="pass"):
     pool = flockstep.Executor(workers=2, **eval(options))
     results = pool.map(double, eval(numbers))
@@ -143,6 +147,13 @@ test(
     const late = `begin(2, "double(${CALLS + 1})"); list(pool.map(double, range(${CALLS - 1})))`;
     run(python(`${options} '[${CALLS + 1}]' '${late}'`));
     assert.deepEqual(await current(), [...range(0, CALLS - 1), CALLS + 1]);
+
+    // Another script runs before a batch job is requeued, with one of its done calls and a new one.
+    run(python(`${options} 'range(${CALLS - 1})' 'outlast_batch_job(pool); list(results)'`));
+    run('echo $$ >pid; exec begin 3', 75);
+    run(python(`'dict(results="files")' '[1, ${2 * CALLS}]'`));
+    run('touch again; begin 3');
+    assert.deepEqual(await current(), range(0, CALLS - 1));
     await call('flockstep verify');
   },
 );

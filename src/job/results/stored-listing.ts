@@ -1,5 +1,5 @@
 /**
- * Keeps the listing of a large job in `derived/`, so that the next reader need not read the ledger.
+ * Keeps the listing of a large job in `derived/`, so that the next reader need not read the endings.
  *
  *   header line   flockstep-listing-v1, sealed; names the last transaction of each shard
  *   contents      compressed JSON: the marks, the samples, and the sizes of each run's blocks

@@ -51,16 +51,37 @@ export const keptSetOf = (
   return selection === Infinity ? { keys: older } : { keys: older, since: { selection, except } };
 };
 
-/** The done items of the set that are not in the present selection yet. */
-export function* unselectedIn(
+/** Names these items by their keys, in sets that each fit into a list. */
+export const listedSets = (keys: readonly string[]): KeptSet[] =>
+  Array.from({ length: Math.ceil(keys.length / KEPT_KEYS_MAX) }, (_, part) => ({
+    keys: keys.slice(part * KEPT_KEYS_MAX, (part + 1) * KEPT_KEYS_MAX),
+  }));
+
+/** A set as it is applied, perhaps several selections after its request. */
+export interface AppliedSet extends KeptSet {
+  /**
+   * True for a selection that another script has begun since the request. `since` does not cover its
+   * items, so that script lists those that were covered (executor/earlier-calls.ts).
+   */
+  readonly isForeign?: (selection: number) => boolean;
+}
+
+/** The done items of the set, and whether each is in the present selection. */
+export function* doneIn(
   states: readonly ShardState[],
-  { keys, since }: KeptSet,
-): Generator<string> {
+  { keys, since, isForeign }: AppliedSet,
+): Generator<{ readonly item: string; readonly isCurrent: boolean }> {
   const [listed, except] = [new Set(keys), new Set(since?.except)];
   for (const { items, selection } of states)
     for (const [item, state] of items.doneWhere()) {
-      const isCovered = since !== undefined && isSelected(state, since.selection);
+      const isSince = since !== undefined && isSelected(state, since.selection);
+      const isCovered = isSince && isForeign?.(state.selection ?? 0) !== true;
       const isKept = (isCovered && !except.has(item)) || listed.has(item);
-      if (isKept && !isSelected(state, selection)) yield item;
+      if (isKept) yield { item, isCurrent: isSelected(state, selection) };
     }
+}
+
+/** The done items of the set that are not in the present selection yet. */
+export function* unselectedIn(states: readonly ShardState[], set: AppliedSet): Generator<string> {
+  for (const { item, isCurrent } of doneIn(states, set)) if (!isCurrent) yield item;
 }
