@@ -110,6 +110,40 @@ export const MUTANTS: readonly Mutant[] = [
     pattern: /after each DELAY/,
   },
   {
+    name: 'copies-of-inputs-take-all-threads',
+    file: 'fs/input-calls.ts',
+    text: 'withThread(() => copyFile(source, target, constants.COPYFILE_EXCL))',
+    replacement: 'copyFile(source, target, constants.COPYFILE_EXCL)',
+    tests: ['unit/slow-inputs'],
+    pattern: /copies of inputs/,
+  },
+  {
+    name: 'listing-queues-a-call-for-each-name',
+    file: 'fs/listing.ts',
+    text: 'const { isQuick } = callsFor(path);',
+    replacement:
+      "const { isQuick } = callsFor(path); await process.getBuiltinModule('fs').promises.readdir(path, { withFileTypes: true });",
+    tests: ['unit/slow-inputs'],
+    pattern: /without types/,
+  },
+  {
+    name: 'closed-register-skips-its-last-sync',
+    file: 'fs/registers/register.ts',
+    text: 'if (isDue && error === null)',
+    replacement: 'if (isDue && error === null && this.#descriptor !== null)',
+    tests: ['unit/fs-medium'],
+    pattern: /synced behind/,
+  },
+  {
+    name: 'command-beside-a-sample-takes-the-earlier-one',
+    file: 'inputs/named-files.ts',
+    text: 'this.sampled = new Map(values.map(({ value }) => [value, this.finder.find(value)]));',
+    replacement:
+      'this.sampled = await new Map(values.map(({ value }) => [value, this.finder.find(value)]));',
+    tests: ['unit/word-files'],
+    pattern: /begin together/,
+  },
+  {
     name: 'unchanged-run-starts-its-workers',
     file: 'work/work.ts',
     text: ' || this.context.ledger.owners.openCount() === 0) return;\n    this.awaitsDemand',
