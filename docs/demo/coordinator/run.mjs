@@ -144,15 +144,16 @@ const showBrokenLock = async (masters) => {
   say('Generation 2 begins.\n');
   const [root] = masters;
   await renew(root);
-  const { verified } = await root.reported({ kind: 'renewed', generation: '2' });
-  expect(!verified, 'generation 2 has verified a lock that does not exclude');
-  const phases = root.reports.filter(
-    ({ kind, generation }) => kind === 'debug' && generation === '2',
-  );
-  for (const passed of phases) showPhase(passed);
+  const passed = () =>
+    root.reports.filter(({ kind, generation }) => kind === 'debug' && generation === '2');
+  const hasContended = () => passed().some(({ phase }) => phase === 'excluded');
+  await until('generation 2', () => hasContended() || !root.process.connected);
+  for (const each of passed()) showPhase(each);
   console.log();
-  expect(phases.at(-1)?.phase === 'held', 'generation 2 has not failed when the masters contended');
-  const { error } = await root.reported({ kind: 'outcome' });
+  expect(!hasContended(), 'generation 2 has not noticed that the lock is granted twice');
+  const outcomes = await Promise.all(masters.map((master) => master.reported({ kind: 'outcome' })));
+  // A master that hears of the failure from another puts that one's name before the same text.
+  const [{ error }] = outcomes.toSorted((a, b) => a.error.message.length - b.error.message.length);
   say(`${error.code}: ${error.message.replace('): ', '):\n     ')}\n`);
   for (const master of masters) {
     const { metrics } = await master.reported({ kind: 'renewals' });
@@ -172,12 +173,19 @@ The masters talk only through files. The demonstration hears their events and be
 writeFileSync(`${job}.seconds`, '601\n602\n603\n');
 const masters = Array.from({ length: SIZE }, (_, rank) => new Master(job, rank, SIZE));
 const stopAll = () => Promise.all(masters.map((master) => master.stop()));
-for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => void stopAll());
+let isInterrupted = false;
+for (const signal of ['SIGINT', 'SIGTERM'])
+  process.on(signal, () => {
+    isInterrupted = true;
+    void stopAll();
+  });
 try {
   for (const show of [showProof, showReplay, showLostReply, showBrokenLock]) await show(masters);
   console.log('\ndocs/design.md explains the proof and the slots.');
 } catch (error) {
-  console.error(`\nThe demonstration has failed: ${error.message}`);
+  console.error(
+    `\nThe demonstration ${isInterrupted ? 'was stopped' : `has failed: ${error.message}`}`,
+  );
   process.exitCode = 1;
 } finally {
   await stopAll();
