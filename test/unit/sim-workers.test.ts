@@ -202,10 +202,7 @@ test('a directory of inputs is shared by rank; hidden names are skipped, large o
     const names = shares.map((share) =>
       share.map((entry) => (entry.kind === 'input' ? entry.input.name : entry.kind)),
     );
-    assert.deepEqual(names, [
-      ['a', 'b'],
-      ['d', 'sub/c'],
-    ]);
+    assert.deepEqual(names, [['a', 'b', 'd'], ['sub/c']]);
   }));
 
 test('a list is stored by rank 0, and every master can open its contents', () =>
