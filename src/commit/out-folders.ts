@@ -1,15 +1,16 @@
 /**
- * The folders in which a master makes the {out} directories of its attempts. The attempts in a folder
- * share its mark, which saves each of them a directory and a file.
+ * The folders in which a master makes the directories that hold the {out} of its attempts. The attempts
+ * in a folder share its mark, which saves each of them three requests.
  *
  * Guarantee: no name of a folder is used twice, so a mark that someone has removed never comes back.
  * A master removes its folder with the last {out} in it.
  */
 import type { OutputFiles } from '../ports/output-files.ts';
 import {
+  isOutFolder,
   markIn,
-  OUT_DIRECTORY,
   parseStageName,
+  STAGE_DIRECTORY,
   stageOwnerOf,
   type StageLayout,
 } from '../records/output-layout.ts';
@@ -28,6 +29,7 @@ export interface OutFolder {
 
 export interface FoundOut {
   readonly token: number;
+  /** The directory above {out}. */
   readonly path: string;
 }
 
@@ -60,7 +62,7 @@ export class OutFolders {
   }
 
   async #make(path: string): Promise<void> {
-    await this.#directories.make(OUT_DIRECTORY);
+    await this.#directories.make(STAGE_DIRECTORY);
     await this.#files.makeDirectory(path);
     await this.#files.touch(markIn(path));
   }
@@ -108,12 +110,12 @@ export class OutFolders {
 
   async #list(): Promise<Map<string, FoundOut[]>> {
     const found = new Map<string, FoundOut[]>();
-    for (const folder of await this.#files.list(OUT_DIRECTORY)) {
-      if (stageOwnerOf(folder) !== this.#layout.owner) continue;
-      for (const name of await this.#files.list(`${OUT_DIRECTORY}/${folder}`)) {
+    for (const folder of await this.#files.list(STAGE_DIRECTORY)) {
+      if (!isOutFolder(folder) || stageOwnerOf(folder) !== this.#layout.owner) continue;
+      for (const name of await this.#files.list(`${STAGE_DIRECTORY}/${folder}`)) {
         const stage = parseStageName(name);
         if (stage === null) continue;
-        const out = { token: stage.token, path: `${OUT_DIRECTORY}/${folder}/${name}` };
+        const out = { token: stage.token, path: `${STAGE_DIRECTORY}/${folder}/${name}` };
         found.set(stage.item, [...(found.get(stage.item) ?? []), out]);
       }
     }

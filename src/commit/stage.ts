@@ -41,6 +41,8 @@ interface KnownStage {
   out: string;
   /** Null unless {out} lies in a folder of this master. */
   folder: OutFolder | null;
+  /** The directory above {out} has the sticky bit instead of a mark, and relies on its folder's. */
+  isSticky: boolean;
   /** The paths in it that flockstep has made for the command. */
   readonly made: string[];
   /** This master has put its contents into `files/`. */
@@ -78,22 +80,27 @@ export class Stage {
   }
 
   /**
-   * Makes an empty {out} directory and returns its path on this host. With `hasInput` the attempt
-   * needs a directory of its own for `{}`, so {out} and a mark for both lie there.
+   * Makes an empty {out} directory and returns its path on this host. The directory above it belongs
+   * to the attempt alone, because a command may keep files there. With `hasInput` it is the one that
+   * holds `{}`.
    */
   async create(item: string, token: number, hasInput: boolean): Promise<string> {
     const known = this.#knownOf(item, token);
     const attempt = this.#layout.attempt(item, token);
-    if (hasInput) {
-      await this.#inShard(attempt, async () => {
-        await this.#files.makeEmptyDirectory(attempt);
-        await this.#files.touch(markIn(attempt));
-        await this.#files.makeDirectory(known.out);
-      });
-      known.made.push(markIn(attempt));
-    } else await this.#repeatIfRemoved(() => this.#makeInFolder(known, item, token));
+    if (hasInput) await this.#inShard(attempt, () => this.#makeOut(known, attempt));
+    else await this.#repeatIfRemoved(() => this.#makeInFolder(known, item, token));
+    if (!known.isSticky) known.made.push(markIn(parentOf(known.out)));
     known.made.push(known.out);
     return this.#files.hostPath(known.out);
+  }
+
+  async #makeOut(known: KnownStage, parent: string): Promise<void> {
+    const sticky = known.folder !== null;
+    known.out = `${parent}/out`;
+    await this.#files.makeEmptyDirectory(parent, { sticky });
+    known.isSticky = sticky && (await this.#files.isSticky(parent));
+    if (!known.isSticky) await this.#files.touch(markIn(parent));
+    await this.#files.makeDirectory(known.out);
   }
 
   async #makeInFolder(known: KnownStage, item: string, token: number): Promise<void> {
@@ -115,8 +122,7 @@ export class Stage {
         folder = known.folder = this.#folders.enter(name);
         await folder.made;
       }
-      known.out = `${folder.path}/${name}`;
-      await this.#files.makeEmptyDirectory(known.out);
+      await this.#makeOut(known, `${folder.path}/${name}`);
     } catch (error) {
       await abandon();
       throw error;
@@ -159,6 +165,7 @@ export class Stage {
       hashed: new HashedFiles(this.#files),
       out: this.#layout.out(item, token),
       folder: null,
+      isSticky: false,
       made: [],
       isSealed: false,
       isPublished: false,
@@ -170,11 +177,17 @@ export class Stage {
   /**
    * A mark is checked instead of the inode number, which a new directory may get again and which
    * FUSE may change. The mark lies beside {out}, because a command may replace {out} itself.
+   *
+   * A removal may reach a shared mark long after this attempt. So the directory above {out} must also
+   * have the sticky bit, which `mkdir -p` does not set. A cached status shows that, because it is this
+   * host's command that would have made the directory again.
    */
   async isIntact(item: string, token: number): Promise<boolean> {
+    const { out, isSticky } = this.#knownOf(item, token);
+    const parent = parentOf(out);
     const check = { isThere: false };
-    await this.#markChecks.add(markIn(parentOf(this.#knownOf(item, token).out)), check);
-    return check.isThere;
+    await this.#markChecks.add(markIn(isSticky ? parentOf(parent) : parent), check);
+    return check.isThere && (!isSticky || (await this.#files.isSticky(parent)));
   }
 
   /** A user or `gc` may have removed the directories that `step` needs. */
@@ -256,7 +269,8 @@ export class Stage {
   async unsealedOf(result: Result): Promise<StagedFile[]> {
     if (this.#knownOf(result.item, result.token).isSealed) return [];
     const found = await this.#folders.find(result.item);
-    return stagedOf(result, found.find(({ token }) => token === result.token)?.path);
+    const parent = found.find(({ token }) => token === result.token)?.path;
+    return stagedOf(result, parent === undefined ? undefined : `${parent}/out`);
   }
 
   /** Durably stages a record that the ledger does not hold. */
@@ -308,7 +322,7 @@ export class Stage {
       await this.#files.removeTree(stage, stage === attempt ? expected : []);
     };
     if (folder !== null) {
-      await this.#files.removeTree(out, expected).catch(ignoreLasting);
+      await this.#files.removeTree(parentOf(out), expected).catch(ignoreLasting);
       await this.#folders.leave(folder, this.#layout.name(item, token)).catch(ignoreLasting);
     }
     if (token > 1 || made.length === 0) {

@@ -19,11 +19,12 @@ import { shardOf } from '../ledger/rules/ledger.ts';
 import { isFlockstepError } from '../records/errors.ts';
 import { layout } from '../records/layout.ts';
 import {
+  isOutFolder,
   markIn,
-  OUT_DIRECTORY,
   parseStageName,
   PRINT_DIRECTORY,
   SHARED_DIRECTORY,
+  STAGE_DIRECTORY,
   stageOwnerOf,
 } from '../records/output-layout.ts';
 import type { Plan } from './plan.ts';
@@ -32,6 +33,9 @@ import type { Survey } from './survey.ts';
 interface LeasedStage extends TakenLease {
   readonly path: string;
 }
+
+const isFolder = (staged: string): boolean =>
+  dirname(staged) === STAGE_DIRECTORY && isOutFolder(basename(staged));
 
 type Verdict = 'stays' | 'leased' | 'goes';
 
@@ -151,5 +155,5 @@ export const planStages = (plan: Plan, found: Survey, retired: ReadonlySet<strin
   }
   planLeased(plan, found, leased);
   for (const staged of found.staged)
-    if (dirname(staged) === OUT_DIRECTORY && isOfThisDirectory(staged)) planFolder(plan, staged);
+    if (isFolder(staged) && isOfThisDirectory(staged)) planFolder(plan, staged);
 };

@@ -2,7 +2,7 @@
  * Reads everything on which a collection decides. The order matters: names are listed before the
  * views and the ledger that judge them.
  */
-import { dirname } from 'node:path';
+import { basename } from 'node:path';
 import { incarnationsIn, isAlive, watchForLife } from '../job/liveness.ts';
 import { JobReader, type JobLedger } from '../job/open.ts';
 import { PeerRegister, pollQuietly } from '../members/peers.ts';
@@ -14,7 +14,7 @@ import { isToken } from '../records/ids.ts';
 import { isPartialPickle, PYTHON_FOLDER } from '../records/items/python-call.ts';
 import { layout } from '../records/layout.ts';
 import { MEMBERSHIP_DEFAULTS } from '../members/options.ts';
-import { OUT_DIRECTORY, STAGE_DIRECTORY } from '../records/output-layout.ts';
+import { isOutFolder, STAGE_DIRECTORY } from '../records/output-layout.ts';
 import { VIEW, type View } from '../records/record-kinds.ts';
 import type { RequestState } from '../steering/rules/state.ts';
 import type { CollectionPorts } from './plan.ts';
@@ -24,7 +24,7 @@ export interface Survey {
   readonly registers: readonly PeerRegister[];
   /** Incarnations whose register changed, or appeared, during the survey. */
   readonly live: readonly string[];
-  /** The paths two levels below the directory of stages and in masters' folders, relative to the output directory. */
+  /** Masters' folders and the paths two levels below the directory of stages, relative to the output directory. */
   readonly staged: readonly string[];
   /** The pickles that a Python script or worker had not finished writing, likewise. */
   readonly partialPickles: readonly string[];
@@ -41,9 +41,9 @@ export interface Survey {
 const listStaged = ({ output }: CollectionPorts): string[] => {
   const entriesOf = (folder: string): string[] =>
     (output?.listFresh(folder) ?? []).map((name) => `${folder}/${name}`);
-  return entriesOf(STAGE_DIRECTORY)
-    .flatMap(entriesOf)
-    .flatMap((path) => (dirname(path) === OUT_DIRECTORY ? [path, ...entriesOf(path)] : [path]));
+  return entriesOf(STAGE_DIRECTORY).flatMap((folder) =>
+    isOutFolder(basename(folder)) ? [folder, ...entriesOf(folder)] : entriesOf(folder),
+  );
 };
 
 const readViews = async (ports: CollectionPorts): Promise<View[]> => {

@@ -6,8 +6,8 @@
  *   failures/<2 hex>/<item>.json   the last attempt of a failed item
  *   history/<2 hex>/…              earlier results of items that were run again
  *   files/<2 hex>/<sha256>         output files, named by content
- *   .flockstep-stage/out/<job>-<16 hex>/   a folder of one master; <job> is 12 hex of the epoch:
- *     <item>-<token>.<job>/        the {out} directory of one attempt
+ *   .flockstep-stage/<job>-<16 hex>/   a folder of one master; <job> is 12 hex of the epoch:
+ *     <item>-<token>.<job>/out/    the {out} directory of one attempt
  *     made                         an empty file that shows that the master made the folder
  *   .flockstep-stage/<2 hex>/<item>-<token>.<job>/   the rest of an attempt's stage, if it has any:
  *     in/, out/, made              of a step: its `{}`, its {out} and its own mark

@@ -4,8 +4,9 @@ export const STAGE_DIRECTORY = '.flockstep-stage';
 export const PRINT_DIRECTORY = `${STAGE_DIRECTORY}/print`;
 /** Holds the results that `--with` gives to commands, once for each master. */
 export const SHARED_DIRECTORY = `${STAGE_DIRECTORY}/with`;
-/** Holds the folders in which masters make {out} directories. */
-export const OUT_DIRECTORY = `${STAGE_DIRECTORY}/out`;
+
+/** Whether a name in the directory of stages is a folder in which a master makes {out} directories. */
+export const isOutFolder = (name: string): boolean => /^[0-9a-f]{12}-[0-9a-f]{16}$/.test(name);
 
 /** An empty file that only a master makes, so a directory that someone has made again lacks it. */
 export const markIn = (directory: string): string => `${directory}/made`;
@@ -64,7 +65,7 @@ export class StageLayout {
 
   /** An {out} in it lies as deep as `out`, so a relative link leads to the same place from both. */
   outFolder(random: string): string {
-    return `${OUT_DIRECTORY}/${this.owner}-${random}`;
+    return `${STAGE_DIRECTORY}/${this.owner}-${random}`;
   }
 
   shared(random: string): string {

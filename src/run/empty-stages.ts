@@ -4,17 +4,13 @@ import { isDirectoryAt, removeEmptyDirectory, unlinkQuietlySync } from '../fs/du
 import { callsFor } from '../fs/file-calls.ts';
 import { listNames } from '../fs/read.ts';
 import { isFlockstepError } from '../records/errors.ts';
-import { markIn, OUT_DIRECTORY, STAGE_DIRECTORY } from '../records/output-layout.ts';
+import { isOutFolder, markIn, STAGE_DIRECTORY } from '../records/output-layout.ts';
 
 /** A master that has died leaves the marks of its folders. */
-const removeEmptyFolders = (root: string): void => {
-  if (!isDirectoryAt(root)) return;
-  for (const folder of (listNames(root) ?? []).map((name) => join(root, name))) {
-    const mark = markIn(folder);
-    if (listNames(folder)?.every((name) => name === basename(mark)) !== true) continue;
+const removeLoneMark = (folder: string): void => {
+  const mark = markIn(folder);
+  if (isDirectoryAt(folder) && listNames(folder)?.every((name) => name === basename(mark)) === true)
     unlinkQuietlySync(mark);
-    removeEmptyDirectory(folder);
-  }
 };
 
 /** A master of another run that needs one of them makes it again (commit/stage.ts). */
@@ -22,9 +18,10 @@ export const removeEmptyStages = async (output: string): Promise<void> => {
   const root = join(output, STAGE_DIRECTORY);
   try {
     if (!isDirectoryAt(root)) return;
-    removeEmptyFolders(join(output, OUT_DIRECTORY));
+    const names = listNames(root) ?? [];
+    for (const name of names.filter(isOutFolder)) removeLoneMark(join(root, name));
     const { rmdir } = callsFor(root);
-    await Promise.allSettled((listNames(root) ?? []).map((name) => rmdir(join(root, name))));
+    await Promise.allSettled(names.map((name) => rmdir(join(root, name))));
     removeEmptyDirectory(root);
   } catch (error) {
     // An empty directory is no reason to fail a job whose work is done.

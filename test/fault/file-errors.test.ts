@@ -57,7 +57,7 @@ describe('C4: file calls of one master fail', { skip: shimMissing, concurrency: 
     // The reads of the listed input, of the file in {out} and of its stored content, and a probe.
     const rules = [
       `read fail EIO * ${ground.input}/`,
-      'read fail EIO * /copy',
+      'read fail EIO * /out/copy',
       'read fail EIO * /out/files/',
     ];
     const environment = shim.alone(rulesFile, ['fsync fail EIO 1 .flockstep-probe', ...rules]);

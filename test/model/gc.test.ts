@@ -5,6 +5,7 @@
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { isOutFolder } from '../../src/records/output-layout.ts';
 import type { CollectionOptions } from '../../src/gc/collection.ts';
 import type { CollectionPorts } from '../../src/gc/plan.ts';
 import { auditDirectory } from '../../src/job/audit.ts';
@@ -98,9 +99,9 @@ const startStalledGc = async (
 const stages = ({ files }: SimulatedWorld): string[] => {
   const root = `${OUTPUT_ROOT}/.flockstep-stage`;
   const namesIn = (path: string): string[] => files.pristineNames(`${root}/${path}`) ?? [];
-  const outs = namesIn('out').flatMap((folder) => [...namesIn(`out/${folder}`).toSorted(), folder]);
-  const fans = (files.pristineNames(root) ?? []).filter((name) => name !== 'out');
-  return [...outs, ...fans.flatMap(namesIn)];
+  const names = files.pristineNames(root) ?? [];
+  const outs = names.filter(isOutFolder).flatMap((name) => [...namesIn(name).toSorted(), name]);
+  return [...outs, ...names.filter((name) => !isOutFolder(name)).flatMap(namesIn)];
 };
 
 const shared = ({ files }: SimulatedWorld, folder: string): string[] =>
@@ -108,7 +109,7 @@ const shared = ({ files }: SimulatedWorld, folder: string): string[] =>
 
 const untilRunning = (world: SimulatedWorld): Promise<void> =>
   world.until(
-    () => world.files.paths().some((path) => path.endsWith('/first')),
+    () => world.files.paths().some((path) => path.endsWith('/out/first')),
     60_000,
     'a command',
   );

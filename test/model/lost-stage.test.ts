@@ -17,7 +17,7 @@ const run = (isRemoved: (start: number) => boolean) =>
       command: (_, { item, environment }) => {
         const start = (starts.get(item) ?? 0) + 1;
         starts.set(item, start);
-        const [stage = ''] = /output\/.*(?=\/)/.exec(environment['FLOCKSTEP_OUT'] ?? '') ?? [];
+        const [stage = ''] = /output\/.*(?=\/out$)/.exec(environment['FLOCKSTEP_OUT'] ?? '') ?? [];
         if (isRemoved(start)) assert.ok(world.files.unlink(0, stage), stage);
         return { durationMs: 50, files: { [isRemoved(start) ? 'part' : 'whole']: item } };
       },

@@ -358,7 +358,7 @@ const makeCommitting = async (t: TestContext): Promise<{ ground: Ground; sealed:
   );
   rmSync(results);
   const stage = join(ground.output, '.flockstep-stage');
-  const fan = onlyNameIn(stage, (names) => names.find((name) => name !== 'out'));
+  const fan = onlyNameIn(stage, (names) => names.find((name) => name.length === 2));
   const sealed = join(
     onlyNameIn(fan, ([first]) => first),
     'result.json',

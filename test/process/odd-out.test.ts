@@ -1,4 +1,4 @@
-/** Whatever a command leaves in {out} concerns that item alone, and a removed stage spoils no result. */
+/** Whatever a command leaves in {out}, or someone does to its stage, concerns that item alone. */
 import assert from 'node:assert/strict';
 import { execFileSync, spawnSync } from 'node:child_process';
 import fs from 'node:fs';
@@ -42,8 +42,8 @@ test('a tree that cannot be stored fails its item with the reason, and its stage
     deep) deep 45 file;;
     leaf) deep $(( (4090 - \${#2}) / 201 )) $(printf 'f%.0s' $(seq 250));;
     pipe) mkfifo pipe;;
-    file) cd ..; rmdir "$2"; echo x >"$2";;
-    link) cd ..; rmdir "$2"; ln -s .. "$2";;
+    file) cd ..; rmdir out; echo x >out;;
+    link) cd ..; rmdir out; ln -s .. out;;
     good) deep 15 file;;
   esac`;
   const ended = await run(ground, script, 'deep leaf pipe file link good');
@@ -115,7 +115,7 @@ test('forbidden files fail their item, and forbidden directories are removed', (
     'stored',
   ];
   assert.deepEqual(stdout.trim().split('\n'), expected, stderr);
-  assert.deepEqual(fs.readdirSync(join(home, '.flockstep-stage/out')), []);
+  assert.deepEqual(fs.readdirSync(join(home, '.flockstep-stage')), []);
 });
 
 for (const [how, rest] of [
@@ -152,16 +152,28 @@ test('P-76: long output whose stage is removed is not published in part', async 
 
 test('P-76: a command may replace its {out}; one that removes its stage fails in the end', async (t) => {
   const ground = makeGround(t, 0);
-  const script = `cd /; [ $1 = out ] && rm -rf "$2" || rm -rf "\${2%/*}"; mkdir -p "$2"; echo x >"$2/f"`;
-  // Attempts that run together share the directory above {out}.
-  const other = makeGround(t, 0);
-  assert.equal((await run(ground, script, 'out', 2)).status, 0);
-  const ended = await run(other, script, 'stage', 2);
+  const script = `cd /; [ $1 = out ] && rm -rf "$2" || rm -rf "\${2%/out}"; mkdir -p "$2"; echo x >"$2/f"`;
+  const ended = await run(ground, script, 'out stage', 2);
   assert.equal(ended.status, 1, ended.stderr);
-  assert.deepEqual([startsOf(ground), startsOf(other)], ['out', 'stage stage stage']);
+  assert.equal(startsOf(ground), 'out stage stage stage');
   const failures = reportIn(ended).failedItems.map(({ name, reason }) => `${name}: ${reason}`);
   assert.deepEqual(failures, [
     'stage: its directory in .flockstep-stage was removed while the command ran',
   ]);
   assert.equal((await exported(ground)).namesOf('out'), 'f stderr stdout');
+});
+
+test('commands that run together each have the directory above {out} to themselves', async (t) => {
+  const { path, output } = makeGround(t, 0);
+  const script = `echo $1 >"$2/../tmp"; echo $1 >>'${path}/starts'
+    until [ $(wc -l <'${path}/starts') -ge 2 ]; do sleep 0.02; done
+    echo $1 got $(cat "$2/../tmp") beside $(basename "$2")`;
+  const ended = await command([
+    ...['run', '--output', output, '--workers', '2', '--print', '--'],
+    ...['sh', '-c', script, 'sh', '{}', '{out}', ':::', 'a', 'b'],
+  ]);
+  assert.equal(ended.status, 0, ended.stderr);
+  const lines = ended.stdout.trim().split('\n').toSorted();
+  assert.deepEqual(lines, ['a got a beside out', 'b got b beside out']);
+  assert.ok(!fs.existsSync(join(output, '.flockstep-stage')));
 });

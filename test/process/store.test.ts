@@ -147,11 +147,11 @@ test('gc keeps the contents of a committing item, which needs no stage, and free
   const script = `echo {} >>ran; ${WRITE}`;
   sh('mkdir o; echo in the way >o/results');
   await expect(69, 'run --output o SCRIPT ::: ann', script);
-  sh('rm -r o/results o/.flockstep-stage/out/*');
+  sh('rm -r o/results o/.flockstep-stage/*-*');
   sh(`mkdir -p o/files/00; echo uncommitted >o/files/00/${'0'.repeat(64)}`);
   // Another job may be about to commit that content.
   const other = 'f'.repeat(12);
-  sh(`mkdir -p o/.flockstep-stage/out/${other}-${'1'.repeat(16)}/${'a'.repeat(64)}-1.${other}`);
+  sh(`mkdir -p o/.flockstep-stage/${other}-${'1'.repeat(16)}/${'a'.repeat(64)}-1.${other}`);
   assert.match((await expect(69, 'gc o --replaced --yes')).stderr, /another job may be running/);
   sh('rm -r o/.flockstep-stage');
   await expect(0, 'gc o --replaced --files --yes');

@@ -432,18 +432,18 @@ test('the {out} of a master that has departed since the last listing is discarde
   const out = await master().stage(ITEM, 2);
   corpus.noteDepartures();
   await corpus.discard(ITEM, 3);
-  assert.ok(!existsSync(dirname(out)));
+  assert.ok(!existsSync(dirname(dirname(out))));
 });
 
 test('a fresh stage is empty whatever stood there', async (t) => {
   for (const hasInput of [false, true]) {
-    const { root, master, at } = setUp(t);
+    const { root, master } = setUp(t);
     const corpus = master();
     const stage = (): Promise<string> => corpus.stage(ITEM, 1, hasInput);
     const out = await stage();
     writeFileSync(join(out, 'old'), 'old');
     assert.deepEqual(readdirSync(await stage()), []);
-    const own = hasInput ? at.attempt(1) : out;
+    const own = dirname(out);
     rmSync(own, { recursive: true });
     writeFileSync(join(root, 'kept'), 'kept');
     symlinkSync(root, own);
@@ -453,14 +453,17 @@ test('a fresh stage is empty whatever stood there', async (t) => {
   }
 });
 
-test('attempts share folders but no {out}, and a folder goes with its last attempt', async (t) => {
+test('attempts share folders but no directory above {out}, and a folder goes with its last attempt', async (t) => {
   const { master, output } = setUp(t);
   const corpus = master();
   const items = Array.from({ length: 130 }, (_, index) => sha256(String(index)));
   const outs = await Promise.all(items.map((item) => corpus.stage(item, 1)));
-  assert.deepEqual([new Set(outs).size, new Set(outs.map(dirname)).size], [130, 3]);
+  const parents = outs.map(dirname);
+  assert.deepEqual([new Set(parents).size, new Set(parents.map(dirname)).size], [130, 3]);
+  for (const out of outs) writeFileSync(`${out}.log`, '');
   for (const item of items.slice(1)) await corpus.discard(item, 1);
-  const folders = (): string[] => readdirSync(join(output, '.flockstep-stage/out'));
+  assert.deepEqual(parents.filter(existsSync), parents.slice(0, 1));
+  const folders = (): string[] => readdirSync(join(output, '.flockstep-stage'));
   assert.deepEqual([folders().length, await corpus.isStageIntact(sha256('0'), 1)], [1, true]);
   await corpus.discard(sha256('0'), 1);
   assert.deepEqual(folders(), []);
@@ -475,6 +478,25 @@ test('a removed stage is not intact after its command has made {out} again, and 
   await corpus.stage(sha256('later'), 1);
   const intact = [ITEM, sha256('later')].map((item) => corpus.isStageIntact(item, 1));
   assert.deepEqual(await Promise.all(intact), [false, true]);
+});
+
+for (const keepsBit of [true, false])
+  test(`a removal is noticed before it reaches a shared mark, ${keepsBit ? 'with' : 'without'} sticky bits`, async (t) => {
+    if (!keepsBit) t.mock.method(RealOutputFiles.prototype, 'isSticky', async () => false);
+    const corpus = setUp(t).master();
+    const items = [ITEM, sha256('replaces its {out}')];
+    const [purged = '', replaced = ''] = await Promise.all(items.map((id) => corpus.stage(id, 1)));
+    assert.deepEqual(readdirSync(dirname(purged)), keepsBit ? ['out'] : ['made', 'out']);
+    for (const path of [dirname(purged), replaced]) rmSync(path, { recursive: true });
+    for (const out of [purged, replaced]) mkdirSync(out, { recursive: true });
+    const intact = items.map((item) => corpus.isStageIntact(item, 1));
+    assert.deepEqual(await Promise.all(intact), [false, true]);
+  });
+
+test('a removal that a busy command has kept from its {out} is noticed by the shared mark', async (t) => {
+  const corpus = setUp(t).master();
+  rmSync(join(await corpus.stage(ITEM, 1), '../../made'));
+  assert.equal(await corpus.isStageIntact(ITEM, 1), false);
 });
 
 test('a link into {out} is stored with the path that readers derive from the record', async (t) => {

@@ -28,7 +28,7 @@ test('P-140: the stage of a stalled master stays until gc can revoke its lease',
       },
       options: { size: 1, rank: 0, timeoutMs: 0 },
     });
-    const isStaged = (): boolean => world.files.paths().some((path) => path.endsWith('/first'));
+    const isStaged = (): boolean => world.files.paths().some((path) => path.endsWith('/out/first'));
     await world.until(isStaged, 60_000, 'the command');
     holder.master.pause(3_600_000);
 
