@@ -23,10 +23,12 @@ import {
   caseAt,
   casesOf,
   firstCase,
+  isAtFirstEnding,
   isAtFirstFiles,
   isAtFirstLong,
   sampleOf,
   strike,
+  type Landmark,
 } from '../support/losses/sweep.ts';
 import { isTraceable } from '../support/losses/trace.ts';
 import { amount, isLong } from '../support/long.ts';
@@ -45,7 +47,17 @@ const PHASES = ['before', 'half', 'after'] as const;
 
 /** Who survives that one survives most of what the others leave. */
 const lossesTried = isLong ? LOSSES : (['power'] as const);
-const jobsTried = isLong ? jobs : jobs.filter(({ name }) => name === 'two' || name === 'client');
+/** The jobs of one item, with the crash that shows their syncs to be needed. The short form tries no other. */
+const STORED_CRASHES: Readonly<Record<string, Landmark>> = {
+  failed: isAtFirstEnding,
+  hushed: isAtFirstEnding,
+  upgraded: ({ isOver }) => isOver,
+};
+const jobsTried = jobs.filter(
+  ({ name }) => isLong || name === 'two' || name === 'client' || name in STORED_CRASHES,
+);
+/** The moment at which a user first relies on an item exposes most missing syncs. */
+const isReliedOn: Landmark = ({ results, items }) => results.size + items.size > 0;
 
 /** The same calls on a disk that says yes to each sync and does nothing. */
 const withoutSyncs = (recording: Recording): Recording => ({
@@ -60,11 +72,10 @@ describe('all masters at once', { skip: !isTraceable() && 'strace traces nothing
   for (const job of jobsTried)
     it(`job ${job.name} loses nothing at any of its calls`, async () => {
       const recording = await recordJob(job);
-      const cases = sampleOf(casesOf(recording, lossesTried, SEED), CASES, SEED);
-      // The moment at which a user first relies on an item exposes most missing syncs.
-      cases.push(
-        firstCase(recording, ({ results, items }) => results.size + items.size > 0, 'power'),
-      );
+      const stored = STORED_CRASHES[job.name];
+      const count = isLong || stored === undefined ? CASES : 0;
+      const cases = sampleOf(casesOf(recording, lossesTried, SEED), count, SEED);
+      cases.push(firstCase(recording, stored ?? isReliedOn, 'power'));
       if (job.name === 'two')
         cases.push(
           ...[isAtFirstFiles, isAtFirstLong].map((fits) => firstCase(recording, fits, 'power')),

@@ -347,6 +347,35 @@ test('more files than a record may list are kept as a directory, also by a repea
   assert.deepEqual(fs.readdirSync(at(kept)), ['a', 'b']);
 });
 
+// The crash sweep has no job with so many files, and none that explores.
+test('an {out} with too many files has its new name synced before a record can name it', async (t) => {
+  const { store, calls, at } = scene(t);
+  const kept = outputLayout.unlisted(ITEM, { epoch: EPOCH, token: 1 });
+  t.mock.method(RealOutputFiles.prototype, 'walk', async () => null);
+  const { move } = RealOutputFiles.prototype;
+  t.mock.method(
+    RealOutputFiles.prototype,
+    'move',
+    async function (this: RealOutputFiles, source: string, target: string) {
+      await move.call(this, source, target);
+      calls.push('moved');
+    },
+  );
+  await store.stage(ITEM, 1);
+  await store.inventory(ITEM, 1);
+  assert.ok(fs.existsSync(at(kept)));
+  assert.equal(calls[0], 'moved');
+  assert.deepEqual(calls.slice(1).sort(), ['sync ', 'sync failures', `sync ${dirname(kept)}`]);
+});
+
+test('the name of a flat file is synced after its link', async (t) => {
+  const { store, calls, write } = scene(t);
+  write(STORED, OUTPUT);
+  await store.expose([{ ...STREAM, folder: 'corpus' }]);
+  assert.equal(calls[0], `link corpus/${STREAM.sha256}`);
+  assert.deepEqual(calls.slice(1).sort(), ['sync ', 'sync corpus']);
+});
+
 for (const [state, script] of [
   ['is removed', 'rm "$0"'],
   ['is rewritten', 'echo other >"$0"'],

@@ -32,6 +32,8 @@ case $label:$3 in
     echo "text-of-$label" >"$2/text-of-$label"
     mkdir "$2/sub"
     echo "silent-of-$label" >"$2/sub/silent-of-$label"
+    # A file with a second name is stored as a copy.
+    ln "$2/sub/silent-of-$label" "$FLOCKSTEP_TEST_LOSSES/linked-$$"
     echo "$label says $3" ;;
   *) echo "$label says $3" ;;
 esac
@@ -77,6 +79,7 @@ export interface Job {
 
 const client = resolve(import.meta.dirname, 'client.js');
 const damage = resolve(import.meta.dirname, 'damage.js');
+const asReleased = resolve(import.meta.dirname, 'as-released.js');
 
 const INPUTS = ['text-1', 'text-2', 'silent-1', 'flaky-1', 'long-1', 'files-1', 'text-3'];
 
@@ -126,6 +129,13 @@ export const jobs: readonly Job[] = [
   ),
   // Whose program is told of each item that it is done.
   job('client', [[client]]),
+  // One item each, so that no sync of another item stands in for a missing one.
+  job('failed', [run('one', '--max-attempts', '1')], { inputs: ['bad-1'] }),
+  job('hushed', [run('one'), run('two', '--rerun', 'changed')], {
+    word: 'two',
+    inputs: ['hushed-1'],
+  }),
+  job('upgraded', [[asReleased, ...run('one')], run('one')], { inputs: ['files-1'] }),
 ];
 
 /** What there is before the first run. */
@@ -150,7 +160,7 @@ const fannedOut = (text: string): string => `${sha256(text).slice(0, 2)}/${sha25
 
 /** By the step of the commit path: which fsync of each run fails, as the fault shim selects it. */
 export const FAILING_SYNCS: Readonly<Record<string, string>> = {
-  'staged-file': '1 /text-of-files-1$',
+  'staged-file': '1 /out/text-of-files-1$',
   'long-output': '1 /stdout$',
   'long-output-of-failure': `1 ${sha256('loud-1\n')}-`,
   stage: '1 /.flockstep-stage$',

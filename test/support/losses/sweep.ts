@@ -111,6 +111,9 @@ export const caseAt = (recording: Recording, calls: number, loss: Loss): Case =>
   throw new Error(`call ${calls} is none of those on the way of the items`);
 };
 
+/** Recognises a crash point by what was told, or by what the crash leaves. */
+export type Landmark = (told: Told, left: Tree) => boolean;
+
 const hasResult =
   (fits: (record: Buffer) => boolean) =>
   ({ results }: Told): boolean =>
@@ -120,23 +123,26 @@ const hasResult =
 export const isAtFirstFiles = hasResult((record) => record.includes('"text-of-files-'));
 /** Likewise for a record that is too large for the ledger. */
 export const isAtFirstLong = hasResult((record) => record.includes('"long-1 says'));
+/** The ledger has ended an item without a commit, so no master repeats what came before. */
+export const isAtFirstEnding: Landmark = (_, left) =>
+  [...left].some(
+    ([path, { bytes }]) =>
+      path.includes('/ledger/') && /"kind":"(complete|fail)"/.test(String(bytes)),
+  );
 
 /** Crash points that recordings have, although the numbers of their calls differ. */
-export const LANDMARKS: Readonly<Record<string, (told: Told) => boolean>> = {
+export const LANDMARKS: Readonly<Record<string, Landmark>> = {
   'first-result': ({ results }) => results.size > 0,
   'first-files': isAtFirstFiles,
   'first-long': isAtFirstLong,
+  'first-ending': isAtFirstEnding,
   'first-told': ({ items }) => items.size > 0,
 };
 
-export const firstCase = (
-  recording: Recording,
-  fits: (told: Told) => boolean,
-  loss: Loss,
-): Case => {
+export const firstCase = (recording: Recording, fits: Landmark, loss: Loss): Case => {
   for (const moment of momentsOf(recording)) {
     const crash = moment.crash(loss);
-    if (fits(crash.told)) return { ...moment, loss, crash };
+    if (fits(crash.told, crash.left)) return { ...moment, loss, crash };
   }
   throw new Error('the recording has no such crash point');
 };
