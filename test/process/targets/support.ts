@@ -100,6 +100,8 @@ export function publishedResults(output: string, { isKilled = false } = {}): Pub
   const found: PublishedResult[] = [];
   for (const fan of readdirSync(results).toSorted()) {
     for (const name of readdirSync(join(results, fan)).toSorted()) {
+      // A master that is killed while it rewrites a dead master's record leaves its temporary file.
+      if (/^\.[0-9a-f]{32}$/.test(name)) continue;
       const item = /^([0-9a-f]{64})\.json$/.exec(name)?.[1];
       if (item === undefined || !item.startsWith(fan))
         throw new Error(`not the name of a result: results/${fan}/${name}`);
