@@ -380,7 +380,8 @@ export class Agent {
       ? ' (with fail-fast, a member whose program ends or dies stops all)'
       : '';
     const cause = outcome.error === null ? '' : `: ${outcome.error.message}${hint}`;
-    const gone = new FlockstepError('E_INTERRUPTED', `the master has ended${cause}`);
+    const code = outcome.error?.code ?? 'E_INTERRUPTED';
+    const gone = new FlockstepError(code, `the master has ended${cause}`);
     for (const id of this.openRequests.keys()) this.refuse(id, gone);
     this.openRequests.clear();
     this.maps.close();

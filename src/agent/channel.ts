@@ -15,6 +15,8 @@ export interface AgentChannel {
    * listener may still send lines.
    */
   onProgramExit?(listener: (failure: string | Error | null) => void): void;
+  /** Tells the user of a failure that no operation has reported to the program. */
+  warn?(text: string): void;
   /** Closes the connection, which makes the agent end. */
   close(): void;
 }

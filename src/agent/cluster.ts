@@ -1,12 +1,12 @@
 /** The client API of one cluster member. The coordination itself runs in an agent, behind an `AgentChannel`. */
-import { FlockstepError, knownCode, refuseUsage } from '../records/errors.ts';
+import { FlockstepError, refuseUsage } from '../records/errors.ts';
 import type { CallOptions, CallResult } from '../calls/index.ts';
 import type { AgentChannel, ItemFiles } from './channel.ts';
 import { Communicator } from './communicator.ts';
 import { GroupClient } from './group-client.ts';
 import type { AgentMessage, AgentMessageOf } from './messages.ts';
 import { Item } from './item.ts';
-import { Lines, agentEndedError } from './lines.ts';
+import { Lines, errorOfEnd } from './lines.ts';
 import { Maps, type MapOptions } from './map/maps.ts';
 import { deferred, type Deferred } from '../ports/queues.ts';
 import { checkProcedureName, serve } from './procedures.ts';
@@ -112,6 +112,7 @@ export class Cluster<P = any> {
   generation: string | null = null;
   /** Resolves when this member has ended. Rejects if its agent exited without sending `ended`. */
   readonly ended: Promise<ClusterEnd>;
+  private readonly channel: AgentChannel;
   private readonly transfer: Transfer;
   private readonly group: GroupClient;
   private readonly maps: Maps;
@@ -124,12 +125,17 @@ export class Cluster<P = any> {
   /** Number of claims that were sent to the agent and whose callers have since aborted. */
   private spareClaims = 0;
   private end: ClusterEnd | null = null;
+  /** Why this member has ended, unless the job was finished, left or stopped on request. */
   private failure: FlockstepError | null = null;
+  private isFailureReported = false;
+  /** Until then, `join` reports a failure. */
+  private isOpen = false;
   private readonly opened = deferred();
   private readonly ending = deferred<ClusterEnd>();
   private readonly gone = deferred();
 
   private constructor(channel: AgentChannel, files: ItemFiles, options: MemberOptions) {
+    this.channel = channel;
     this.files = files;
     this.options = options;
     if (options.onEvent !== undefined) this.listeners.add(options.onEvent);
@@ -137,7 +143,7 @@ export class Cluster<P = any> {
     this.lines = new Lines(
       channel,
       (message) => this.receive(message),
-      (why) => this.channelEnded(why),
+      (error) => this.channelEnded(error),
     );
     this.transfer = new Transfer(files);
     this.group = new GroupClient(this.lines, this.transfer, () => this.view);
@@ -373,7 +379,8 @@ export class Cluster<P = any> {
 
   /**
    * Says that this member has done its part, and leaves once its items are completed or released. The
-   * exit code is 0 if the job has no item left, and 75 if it has.
+   * exit code is 0 if the job has no item left, and 75 if it has. If the member has failed, this still
+   * resolves, to the exit code and the error of that failure.
    */
   leave(): Promise<ClusterEnd> {
     return this.depart({ finished: true });
@@ -385,7 +392,7 @@ export class Cluster<P = any> {
    */
   async [Symbol.asyncDispose](): Promise<void> {
     this.abandon('its member was disposed of while it held the item');
-    await this.depart({ finished: false }).catch(() => undefined);
+    await this.depart({ finished: false }).catch(() => this.warnIfUnreported());
   }
 
   /** Stops the whole job. `now` also revokes the items that members hold. */
@@ -456,6 +463,7 @@ export class Cluster<P = any> {
         });
       case 'open':
         this.transfer.prefix = message.valuePrefix;
+        this.isOpen = true;
         return this.opened.resolve();
       case 'joined':
       case 'view':
@@ -489,19 +497,18 @@ export class Cluster<P = any> {
     void item.release().catch(() => undefined);
   }
 
-  private finish({ exitCode, error, failedRenewal }: AgentMessageOf<'ended'>): void {
-    const details = failedRenewal === undefined ? {} : { failedRenewal };
-    this.end = { exitCode, error, ...details };
-    this.opened.reject(
-      new FlockstepError(
-        knownCode(error?.code ?? 'E_INTERRUPTED'),
-        error?.message ?? 'it has ended',
-        { details },
-      ),
-    );
+  private finish(ended: AgentMessageOf<'ended'>): void {
+    const { exitCode, error, failedRenewal } = ended;
+    this.end = { exitCode, error, ...(failedRenewal && { failedRenewal }) };
+    const cause = errorOfEnd(ended);
+    this.opened.reject(cause ?? new FlockstepError('E_INTERRUPTED', 'it has ended'));
+    if (cause?.code !== 'E_INTERRUPTED') this.failure = cause;
     for (const { resolve, reject } of this.claimants.splice(0))
       this.claimAfterEnd().then(resolve, reject);
-    for (const item of this.items.values()) item.revoke('the member has ended');
+    // The program may never begin another operation, and `leave` does not reject.
+    this.warnIfUnreported();
+    const why = this.failure === null ? '' : `: ${this.failure.message}`;
+    for (const item of this.items.values()) item.revoke(`the member has ended${why}`);
     this.items.clear();
     this.ending.resolve(this.end);
     this.lines.close();
@@ -512,11 +519,19 @@ export class Cluster<P = any> {
    * request; otherwise the error.
    */
   private async claimAfterEnd(): Promise<null> {
-    if (this.failure !== null) throw this.failure;
-    const { error = null, failedRenewal } = this.end ?? {};
-    if (error === null || error.code === 'E_INTERRUPTED') return null;
-    const details = failedRenewal === undefined ? {} : { failedRenewal };
-    throw new FlockstepError(knownCode(error.code), error.message, { details });
+    if (this.failure === null) return null;
+    this.isFailureReported = true;
+    throw this.failure;
+  }
+
+  private warnIfUnreported(): void {
+    const { failure, end } = this;
+    if (failure === null || !this.isOpen) return;
+    if (this.isFailureReported || this.lines.hasReportedEnd) return;
+    this.isFailureReported = true;
+    const named = Object.entries(end?.failedRenewal ?? {}).map((entry) => entry.join(' '));
+    const counts = named.length === 0 ? '' : `; lock renewals: ${named.join(', ')}`;
+    this.channel.warn?.(`this member has failed: ${failure.message} [${failure.code}]${counts}`);
   }
 
   /** The agent releases the items that a leaving program has not ended. */
@@ -525,14 +540,14 @@ export class Cluster<P = any> {
     else for (const item of this.items.values()) item.fail(failure).catch(() => undefined);
   }
 
-  private channelEnded(why: string): void {
+  private channelEnded(error: FlockstepError): void {
     this.gone.resolve();
     if (this.end !== null) return;
-    const error = agentEndedError(why);
     this.failure = error;
     this.opened.reject(error);
+    this.isFailureReported = this.claimants.length > 0;
     for (const { reject } of this.claimants.splice(0)) reject(error);
-    for (const item of this.items.values()) item.revoke(why);
+    for (const item of this.items.values()) item.revoke(error.message);
     this.items.clear();
     this.ending.reject(error);
   }

@@ -25,24 +25,38 @@ type WithoutId<R> = R extends unknown ? Omit<R, 'id'> : never;
 /** A request that expects an answer, before `ask` has assigned its id. */
 export type Question = WithoutId<Exclude<WithId, { type: 'respond' | 'cancel' }>>;
 
-export const agentEndedError = (why: string): FlockstepError =>
-  new FlockstepError('E_CONTROL', `the agent has ended: ${why}`);
+/** The error with which a master has ended; null if it has none. */
+export const errorOfEnd = ({
+  error,
+  failedRenewal,
+}: Pick<AgentMessageOf<'ended'>, 'error' | 'failedRenewal'>): FlockstepError | null => {
+  if (error === null) return null;
+  const details = failedRenewal === undefined ? {} : { failedRenewal };
+  return new FlockstepError(knownCode(error.code), error.message, { details });
+};
 
 export class Lines {
+  /** Whether a request with an answer has been rejected because the agent has ended. */
+  hasReportedEnd = false;
   private readonly channel: AgentChannel;
   private readonly onMessage: (message: AgentMessage) => void;
-  private readonly onEnd: (why: string) => void;
+  private readonly onEnd: (error: FlockstepError) => void;
   private readonly questions = new Map<number, Deferred<AgentMessage>>();
   /** Callbacks by line number, for the `error` message with which the agent rejects a line. */
   private readonly onRefused = new Map<number, (error: Error) => void>();
   private sent = 0;
   private lastId = 0;
-  private endReason: string | null = null;
+  /** The code of the last message, if that has refused a request. */
+  private refusedCode: string | null = null;
+  /** The error of `ended`. */
+  private cause: FlockstepError | null = null;
+  /** The error of every request once the channel has ended. */
+  private gone: FlockstepError | null = null;
 
   constructor(
     channel: AgentChannel,
     onMessage: (message: AgentMessage) => void,
-    onEnd: (why: string) => void,
+    onEnd: (error: FlockstepError) => void,
   ) {
     this.channel = channel;
     this.onMessage = onMessage;
@@ -74,8 +88,8 @@ export class Lines {
     refused: ((error: Error) => void) | null,
     signal?: AbortSignal,
   ): () => void {
-    if (this.endReason !== null) {
-      refused?.(agentEndedError(this.endReason));
+    if (this.gone !== null) {
+      refused?.(this.gone);
       return () => undefined;
     }
     this.sent += 1;
@@ -107,6 +121,7 @@ export class Lines {
     const answer = deferred<AgentMessage>();
     const cancel = (): void => void this.send({ type: 'cancel', id });
     this.questions.set(id, answer);
+    this.hasReportedEnd ||= this.gone !== null;
     const forget = this.sendText(text, answer.reject, signal);
     if (signal?.aborted === true) cancel();
     else signal?.addEventListener('abort', cancel, { once: true });
@@ -123,6 +138,12 @@ export class Lines {
 
   private receive(line: string): void {
     const message = parseMessage(line);
+    if (message.type === 'ended') {
+      this.cause = errorOfEnd(message);
+      // The agent refuses the open requests just before it sends `ended`.
+      this.hasReportedEnd = this.refusedCode === this.cause?.code;
+    }
+    this.refusedCode = message.type === 'refused' ? message.code : null;
     if ('id' in message && message.type !== 'request') {
       const waiting = this.questions.get(message.id);
       if (message.type !== 'refused') waiting?.resolve(message);
@@ -139,13 +160,14 @@ export class Lines {
   }
 
   private end(why: string): void {
-    if (this.endReason !== null) return;
-    this.endReason = why;
-    const error = agentEndedError(why);
+    if (this.gone !== null) return;
+    const error = this.cause ?? new FlockstepError('E_CONTROL', `the agent has ended: ${why}`);
+    this.gone = error;
+    this.hasReportedEnd ||= this.questions.size > 0;
     for (const { reject } of this.questions.values()) reject(error);
     for (const refused of this.onRefused.values()) refused(error);
     this.onRefused.clear();
-    this.onEnd(why);
+    this.onEnd(error);
   }
 }
 

@@ -170,6 +170,10 @@ class ProcessChannel implements AgentChannel {
     void this.child.ended.then(onProgramExit(listener));
   }
 
+  warn(text: string): void {
+    process.emitWarning(text, 'MemberFailureWarning');
+  }
+
   close(): void {
     this.child.process.stdin?.end();
   }

@@ -68,6 +68,10 @@ export interface Audit {
   /** Number of readable evidence records; `verified` counts those that prove the lock. */
   readonly evidence: number;
   readonly verified: number;
+  /** Present if a proof has failed. */
+  readonly failedProofs?: number;
+  /** Present if the last proof has failed. */
+  readonly lastProofError?: string;
   readonly transactions: number;
   readonly items: number;
   /** Entries of the coverage log. Present if the job explores. */
@@ -140,6 +144,7 @@ export const auditDirectory = ({ directory, output }: AuditSources): Audit => {
     views: chain.views.size,
     evidence: evidence.records.length,
     verified: evidence.records.filter(({ verified }) => verified).length,
+    ...proofFailuresOf(evidence),
     transactions: ledger.transactions,
     items: ledger.items.size,
     ...(coverage === null ? {} : { coverage: coverage.entries }),
@@ -174,6 +179,15 @@ const evidenceOf = (directory: SharedDirectory, epoch: string): EvidenceAudit =>
   directory.listFresh(layout.evidences(epoch)) === null
     ? { records: [], findings: [] }
     : auditEvidence(directory, epoch);
+
+const proofFailuresOf = ({
+  records,
+}: EvidenceAudit): Pick<Audit, 'failedProofs' | 'lastProofError'> => {
+  const failedProofs = records.filter(({ clean }) => !clean).length;
+  const last = records.at(-1);
+  if (last?.clean === false) return { failedProofs, lastProofError: last.error };
+  return failedProofs === 0 ? {} : { failedProofs };
+};
 
 /** Evidence must name the members of its view. */
 const evidenceMemberFindings = (

@@ -19,7 +19,7 @@ import { absentHosts } from './absent-hosts.ts';
 import { latestFailures, type Failure } from './latest-failures.ts';
 import { NO_REGISTER, type MemberLiveness, type ViewLiveness } from './liveness.ts';
 import type { JobReader } from './open.ts';
-import { openCount, type AbsentHost } from './rules/why.ts';
+import { hasRunFailed, openCount, type AbsentHost } from './rules/why.ts';
 
 export type MasterState = View['members'][number] &
   MemberLiveness & {
@@ -66,7 +66,7 @@ const phaseOf = ({
   abort,
 }: Pick<JobState, 'masters' | 'items' | 'abort'>): JobState['phase'] => {
   if (masters.some(({ alive }) => alive)) return 'running';
-  if (openCount(items) === 0) return 'done';
+  if (openCount(items) === 0 && !hasRunFailed(abort, items)) return 'done';
   return abort === null ? 'resumable' : 'failed';
 };
 

@@ -76,6 +76,19 @@ export const mergeFigures = (all: readonly Figures[]): Figures => {
   };
 };
 
+/** The job's counts in the last report of a process. */
+export type FinalCounts = Pick<Figures, 'done' | 'failed'> & { readonly items: number };
+
+/** The masters' last figures are older than the report, which has no counts if it has no items. */
+const finalFigures = (figures: Figures, counts: FinalCounts | null): Figures => {
+  const { done, failed, pending, running } = figures;
+  const reported = counts !== null && counts.items > 0 ? counts : null;
+  const last = reported ?? { items: pending + running + done + failed, done, failed };
+  const left = Math.max(0, last.items - last.done - last.failed);
+  const idle = { running: 0, masters: 0, workers: 0, busy: 0 };
+  return { ...figures, ...idle, done: last.done, failed: last.failed, pending: left };
+};
+
 export class MetricsFile {
   private readonly path: string;
   /** Number of masters that must report before the first write. */
@@ -106,7 +119,7 @@ export class MetricsFile {
     if (this.known.size < this.awaited) return;
     if (this.writing !== null || now - this.writtenAtMs < WRITE_MS_MIN) return;
     this.writtenAtMs = now;
-    this.writing = this.write(null).then((failure) => {
+    this.writing = this.write(mergeFigures([...this.known.values()]), null).then((failure) => {
       if (failure !== null && !this.hasFailed) this.onFailure(failure);
       this.hasFailed = failure !== null;
       this.writing = null;
@@ -121,23 +134,22 @@ export class MetricsFile {
   }
 
   /** Writes the file for the last time; resolves to the failure of that write, if any. */
-  end(exitStatus: number): Promise<FlockstepError | null> {
+  end(exitStatus: number, counts: FinalCounts | null = null): Promise<FlockstepError | null> {
     const ended = async (): Promise<FlockstepError | null> => {
       await this.writing;
-      return this.write(exitStatus);
+      return this.write(finalFigures(mergeFigures([...this.known.values()]), counts), exitStatus);
     };
     const message = `write the metrics to ${this.path}: no answer within ${FINAL_WRITE_MS / 1000} s`;
     const late = sleep(FINAL_WRITE_MS, new FlockstepError('E_STORE', message), { ref: false });
     return Promise.race([ended(), late]);
   }
 
-  private write(exitStatus: number | null): Promise<FlockstepError | null> {
-    const figures = mergeFigures([...this.known.values()]);
+  private write(figures: Figures, exitStatus: number | null): Promise<FlockstepError | null> {
     const { pending, running, done, failed, provedAt } = figures;
     const items = pending + running + done + failed;
     const text = metricsText({
       labels: { output: this.output, master: `${figures.rank}` },
-      figures: exitStatus === null ? figures : { ...figures, masters: 0, workers: 0, busy: 0 },
+      figures,
       // The figures count committing items as done.
       items: { items, pending, leased: running, committing: 0, done, failed },
       // The final file stays in place, so a rate in it would soon be wrong. Before the first

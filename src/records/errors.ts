@@ -103,7 +103,8 @@ export const ERRORS = {
     exitCode: 70,
     cause:
       'The masters could not continue safely: the lock failed, or they disagreed about the job.',
-    remedy: 'Fix the cause, then run the same command again: it resumes.',
+    remedy:
+      'Fix the cause, then run the same command again. If the lock has failed, `flockstep why DIR` says what to try.',
   },
   E_WORKERS: {
     exitCode: 70,

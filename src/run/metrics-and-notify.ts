@@ -6,7 +6,7 @@ import type { Report } from '../job/report-record.ts';
 import type { Told } from '../records/generated/told.ts';
 import type { FlagValues } from '../options/flags.ts';
 import { BugNotices } from '../outputs/bug-notices.ts';
-import { MetricsFile, mergeFigures } from '../outputs/metrics-file.ts';
+import { MetricsFile, mergeFigures, type FinalCounts } from '../outputs/metrics-file.ts';
 import type { Figures } from '../text/metrics.ts';
 import { endEvent, Notifier, type Event } from '../outputs/notify.ts';
 import { failureWarning, noteWriteFailure } from '../terminal/output.ts';
@@ -71,8 +71,8 @@ export class MetricsAndNotify {
   }
 
   /** An earlier failure does not count if this write succeeds: each one replaces the whole file. */
-  async endMetrics(exitCode: number): Promise<void> {
-    const failure = (await this.metrics?.end(exitCode)) ?? null;
+  async endMetrics(exitCode: number, counts: FinalCounts | null): Promise<void> {
+    const failure = (await this.metrics?.end(exitCode, counts)) ?? null;
     if (failure !== null) noteWriteFailure(failure);
   }
 

@@ -172,7 +172,8 @@ const conclude = async (
   }
   const isFine = settings.stoppedOk && report.error?.code === 'E_INTERRUPTED';
   const final = isFine ? { ...report, exitCode: 0 } : report;
-  await monitoring?.endMetrics(withWriteFailures(final).exitCode);
+  const { items, published: done, failed } = report;
+  await monitoring?.endMetrics(withWriteFailures(final).exitCode, { items, done, failed });
   if (settings.json && part !== 'failure') await printJsonOrNoteFailure(withWriteFailures(final));
   if (settings.isEmbedded !== true) await printMessage(finalText(settings, final, part));
   const last = withWriteFailures(final);

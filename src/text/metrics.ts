@@ -101,7 +101,7 @@ const metricsOf = (facts: MetricsFacts): readonly Metric[] => {
     },
     {
       name: 'flockstep_proof_age_seconds',
-      help: 'Time since the lock of the shared directory was last proved between hosts.',
+      help: 'Time since the last proof of the lock that succeeded. A failed proof does not reset it.',
       samples: one(proofAgeSeconds),
     },
     {
@@ -125,7 +125,7 @@ const renewalMetrics = ({ figures: { renewals } }: MetricsFacts): readonly Metri
   return [
     {
       name: 'flockstep_proof_generation',
-      help: 'The last proof of the lock that has ended. It restarts at 0 when the masters change.',
+      help: 'The last proof of the lock that has ended, also a failed one. It restarts at 0 when the masters change.',
       samples: one(generation),
     },
     {

@@ -66,7 +66,8 @@ const verdictOf = ({ earlier = 0, ...whole }: Report): Verdict => {
   const report = { ...whole, items: whole.items - earlier, published: whole.published - earlier };
   const { error, exitCode, failed, items, published } = report;
   if (error !== null) {
-    const state = report.view === null ? '' : `: ${stateOf(report)}`;
+    // A master that has ended before it read the ledger knows of no item.
+    const state = report.view === null || whole.items === 0 ? '' : `: ${stateOf(report)}`;
     if (['E_EARLIER_FAILED', 'E_EARLIER_UNFINISHED', 'E_EXPORT'].includes(error.code))
       return ['yellow', 'incomplete', state.replace(/, 0 left$/, '')];
     const isStopped = ['E_INTERRUPTED', 'E_FINDING'].includes(error.code) || exitCode === 75;

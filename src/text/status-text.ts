@@ -39,6 +39,7 @@ const stateText = (status: Status): string => {
   if (isStopping(status)) return 'stopping once its commands have ended';
   if (state === 'resumable' && status.allocations?.trouble !== undefined)
     return 'no master is at work, and whether batch jobs are queued is unknown';
+  if (state === 'failed' && status.items.items === 0) return 'ended by a failure';
   if (paused !== true) return STATES[state];
   return state === 'running'
     ? 'paused; no command starts until `flockstep resume`'

@@ -78,13 +78,17 @@ const figuresOf = ({ items: counts, readMs }: Why): string[] => {
 export const whyText = (record: Why): string => {
   const [main, ...others] = record.causes;
   const figures = figuresOf(record);
-  return [
-    main?.text ?? '',
-    ...(main === undefined || main.remedy === '' ? [] : [`To do: ${main.remedy}`]),
-    ...others.flatMap(({ text, remedy }) => ['', `Also: ${text} ${remedy}`.trimEnd()]),
-    ...(figures.length === 0 ? [] : ['', `${figures.join('; ')}.`]),
-    '',
-  ]
-    .flatMap((paragraph) => wrap(paragraph, COLUMNS))
-    .join('\n');
+  return (
+    [
+      main?.text ?? '',
+      ...(main === undefined || main.remedy === '' ? [] : [`To do: ${main.remedy}`]),
+      ...others.flatMap(({ text, remedy }) => ['', `Also: ${text} ${remedy}`.trimEnd()]),
+      ...(figures.length === 0 ? [] : ['', `${figures.join('; ')}.`]),
+      '',
+    ]
+      .flatMap((paragraph) => paragraph.split('\n'))
+      // An indented line is a command to copy.
+      .flatMap((line) => (line.startsWith('  ') ? line : wrap(line, COLUMNS)))
+      .join('\n')
+  );
 };

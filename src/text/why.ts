@@ -3,10 +3,12 @@ import {
   isFatal,
   type AbsentHost,
   type Cause,
+  type FailedProof,
   type MasterFacts,
   type NoteFacts,
 } from '../job/rules/why.ts';
 import { ERRORS, knownCode } from '../records/errors.ts';
+import { isLocalOrMissing } from '../records/lock-kinds.ts';
 import { leftText } from '../records/time-left.ts';
 import { duration, plural, shellWords } from '../words/words.ts';
 
@@ -85,6 +87,35 @@ export interface JobArguments {
 const command = (...words: readonly string[]): string =>
   `\`${shellWords(['flockstep', ...words])}\``;
 
+/** A command on a line of its own, which is not wrapped. */
+const commandLine = (...words: readonly string[]): string =>
+  `\n  ${shellWords(['flockstep', ...words])}\n`;
+
+const proofRemedy = ({ hosts, lock, evidence }: FailedProof, said: string, dir: string): string => {
+  // In the job's own directory, `qualify` would begin a view, which hides the failure of this one.
+  const place = ['--create', '--dir', `${dir}/.qualify`];
+  const size = String(Math.max(2, hosts.length));
+  const where =
+    hosts.length > 1 ? `each of the hosts (${someOf(hosts)})` : 'two hosts or through two mounts';
+  const isLocal = isLocalOrMissing(said);
+  return [
+    'Have the lock of the file system repaired, or the proof may fail again. ',
+    ...(isLocal ? [] : [`This checks the mount of one host:${commandLine('doctor', dir)}`]),
+    `To test the lock, run this at the same time on ${where}:`,
+    commandLine('qualify', ...place, '--size', size, '--lock', lock),
+    'When it passes, start the masters again; finished items are kept. ',
+    ...(isLocal && lock !== 'names'
+      ? [
+          'Without a repair, try --lock names, which needs no kernel lock: first in that test, ',
+          "then for all masters (lock: 'names' in a program). ",
+        ]
+      : []),
+    `This shows the evidence of the failed proof:${commandLine('inspect', evidence)}`,
+  ]
+    .join('')
+    .trimEnd();
+};
+
 /** The cause and the remedy of a run that a failure has ended; null if it only has to be resumed. */
 const failureOf = (
   { code, said, failedProof }: Of<'nobody-works'>,
@@ -94,17 +125,14 @@ const failureOf = (
   const { exitCode, remedy } = ERRORS[knownCode(code)];
   if (failedProof === undefined)
     return { text: `A master ended with exit status ${exitCode}: ${said} [${code}].`, remedy };
-  const { generation, hosts } = failedProof;
+  const { generation } = failedProof;
   const when = generation === '0' ? 'when the masters met' : `in renewal ${generation}`;
   const cause = said.replace(/^.*?proving the lock again failed[^:]*: /, '');
   return {
     text:
       `The run ended with exit status ${exitCode}, because the proof of the lock failed ${when}: ` +
       `${cause} [${code}].`,
-    remedy:
-      `Remove this cause first, or the proof fails again. ${command('doctor', dir)} checks ` +
-      `the mount of a host (${someOf(hosts)}), and ${command('qualify')} tests the lock between ` +
-      'hosts. Then run the same command again: it goes on where it was.',
+    remedy: proofRemedy(failedProof, said, dir),
   };
 };
 
@@ -148,7 +176,7 @@ const SENTENCES: {
     remedy: 'Make room. If the job has ended, run the same command again.',
   }),
   'nobody-works': (cause, place) => {
-    const { left, code, said, gone, isCutShort } = cause;
+    const { left, code, said, gone, isCutShort, hasNoItems = false } = cause;
     const failure = failureOf(cause, place);
     const isSaidMoot = (said === '' && gone.length > 0) || (said === NOTHING_LEFT && left > 0);
     return {
@@ -159,7 +187,9 @@ const SENTENCES: {
         ...(gone.length === 0 ? [] : [goneText(gone)]),
         ...(isSaidMoot || failure !== null ? [] : [lastMessage(said, code)]),
       ].join(' '),
-      remedy: failure?.remedy ?? 'Run the same command again: it goes on where it was.',
+      remedy:
+        failure?.remedy ??
+        `Run the same command again${hasNoItems ? '' : ': it goes on where it was'}.`,
     };
   },
   'masters-missing': ({ arrived, size }) => ({

@@ -1,11 +1,16 @@
 /** The kinds of lock with real processes, between two mounts that imitate a faulty file system. */
 import assert from 'node:assert/strict';
+import { spawn } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { describe, it, type TestContext } from 'node:test';
+import { join } from '../../src/api/join.ts';
 import { isDoctor } from '../../src/records/generated/doctor.ts';
 import { isReport, type Report } from '../../src/records/generated/report.ts';
 import { LOCK_KINDS } from '../../src/records/lock-kinds.ts';
+import { main } from '../process/agent-helpers.ts';
 import { flockstep } from '../process/cli-helpers.ts';
+import { missingPrograms, repository } from '../process/targets/support.ts';
+import { capture } from '../support/processes.ts';
 import { GRANTED_TWICE, NAME_WON_TWICE } from '../support/lock-failures.ts';
 import {
   lyingMissing,
@@ -20,6 +25,22 @@ import { inLongForm, isLong } from '../support/long.ts';
 const ITEMS = ['1', '2', '3', '4', '5', '6'];
 const ECHO = ['--', 'echo', '{}', ':::', ...ITEMS];
 const PATIENCE = ['--member-ttl', '180', '--cluster-timeout', '60'];
+
+const pythonMissing = missingPrograms({ python3: 'python3' });
+/** Its second barrier is open when the lock fails. */
+const PYTHON_MEMBER = `
+import json, sys
+from flockstep import FlockstepError, Master
+job, *command = sys.argv[1:]
+times = {"renew_interval": 1, "member_ttl": 180}
+with Master(job, job + "-out", command, create=True, size=2, rank=1, **times) as master:
+    try:
+        master.barrier()
+        master.barrier()
+    except FlockstepError as error:
+        code = error.code
+print(json.dumps([code, master.exit_code, master.failed_renewal]))
+`;
 
 interface Ending {
   readonly statuses: readonly (number | null)[];
@@ -104,6 +125,50 @@ describe('kinds of lock between two mounts', { skip: lyingMissing, concurrency: 
       expectEnded(await ending, 70, cause);
     });
   }
+
+  it('a group without items reports its broken lock', { skip: pythonMissing }, async (test) => {
+    const pair = await mountPair(test);
+    const [here, there] = [`${pair.a.point}/job`, `${pair.b.point}/job`];
+    const python = spawn('python3', ['-c', PYTHON_MEMBER, there, process.execPath, main], {
+      env: {
+        ...process.env,
+        PYTHONPATH: `${repository}/docs/examples/python`,
+        PYTHONDONTWRITEBYTECODE: '1',
+      },
+    });
+    test.after(() => python.kill('SIGKILL'));
+    const printed = capture(python).ended;
+    const warn = test.mock.method(process, 'emitWarning', () => undefined);
+    const place = { dir: here, output: `${here}-out`, create: true, size: 2, rank: 0 };
+    await using member = await join({ ...place, renewIntervalMs: 1_000, memberTtlMs: 180_000 });
+    await member.barrier();
+    pair.set({ locks: 'local' });
+    const { exitCode, failedRenewal } = await member.ended;
+    assert.deepEqual([exitCode, failedRenewal?.failures], [70, 1]);
+    const { stdout, stderr } = await printed;
+    assert.deepEqual(JSON.parse(stdout || 'null'), ['E_CONTROL', 70, failedRenewal], stderr);
+    assert.equal((await member.leave()).exitCode, 70);
+    const warnings = warn.mock.calls.map((call) => String(call.arguments[0]));
+    assert.match(warnings.join('\n'), /^this member has failed: .*E_CONTROL.*, failures 1$/);
+
+    const why = await command(['why', here]);
+    assert.doesNotMatch(why.stdout, /goes\son/);
+    const [qualify = [], inspect = []] = [...why.stdout.matchAll(/^ {2}flockstep (.*)$/gm)].map(
+      ([, line = '']) => line.split(' '),
+    );
+    assert.match((await command(inspect)).stdout, /lock +flock\n[^]*NOT proved/);
+    const proofs = [here, there].map((dir) => {
+      const words = qualify.map((word) => word.replace(here, dir).replace(/^flock$/, 'names'));
+      return flockstep(test, words).ended;
+    });
+    for (const proof of await Promise.all(proofs)) assert.equal(proof.status, 0, proof.stderr);
+
+    const status = await command(['status', here]);
+    assert.match(`${status.status} ${status.stdout}`, /^1 .*: ended by a failure\n/);
+    assert.equal((await command(['wait', here])).status, 70);
+    const verified = await command(['verify', here]);
+    assert.match(`${verified.status} ${verified.stdout}`, /^0 .* but a proof has failed.*1 failed/);
+  });
 
   const ADVICE: readonly (readonly [LyingSettings, string, number])[] = [
     [{ flock: 'local' }, 'fcntl', 1],

@@ -146,6 +146,19 @@ test('a member of a group ends with the counts of the failed renewal', async (co
   }
 });
 
+test('open and later operations fail with the code and the cause of the failure', async (context) => {
+  const cluster = await startCluster({ masters: 2, clients: 2, options: TIMING });
+  context.after(() => cluster.close());
+  const [first, second] = cluster.members;
+  assert.ok(cluster.world && first && second);
+  const open = [first.barrier(), second.communicator().receive({ from: 0 })];
+  breakLock(cluster.world);
+  const failure = { code: 'E_CONTROL', message: GRANTED_TWICE };
+  await Promise.all(open.map((operation) => assert.rejects(operation, failure)));
+  const { error, failedRenewal } = await first.leave();
+  await assert.rejects(first.barrier(), { ...error, details: { failedRenewal } });
+});
+
 test('a call whose reply is late is counted as sent again, and as answered from the cache', () =>
   simulate({ seed: 4, clients: 2 }, async (world) => {
     const [root, peer] = start(world, 2, { renewIntervalMs: 0, memberTtlMs: 600_000 });

@@ -1,10 +1,10 @@
 /** The text of `--metrics`, by a strict reader; figures of several masters together. */
 import assert from 'node:assert/strict';
-import { existsSync, rmSync } from 'node:fs';
+import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { MetricsFile, mergeFigures } from '../../src/outputs/metrics-file.ts';
+import { MetricsFile, mergeFigures, type FinalCounts } from '../../src/outputs/metrics-file.ts';
 import { FiguresPublisher } from '../../src/run/figures.ts';
 import { metricsText, type Figures } from '../../src/text/metrics.ts';
 import { parsePrometheus, valueOf } from '../support/prometheus.ts';
@@ -63,6 +63,20 @@ test('a master that ended before it knew of any item tells of none', () => {
     });
   assert.equal(stateOf(75), undefined);
   assert.equal(stateOf(0), 0, 'a job without items');
+});
+
+test('the final file has the counts of the report, and no running item', async (t) => {
+  const path = join(temporaryDirectory(t), 'job.prom');
+  const file = new MetricsFile(path, { output: 'o', localMasters: 1 }, assert.ifError);
+  file.update(0, FIGURES);
+  const after = async (counts: FinalCounts): Promise<unknown[]> => {
+    assert.equal(await file.end(70, counts), null);
+    const samples = parsePrometheus(readFileSync(path, 'utf8'));
+    const states = ['pending', 'running', 'done', 'failed'];
+    return states.map((state) => valueOf(samples, 'flockstep_items', { state }));
+  };
+  assert.deepEqual(await after({ items: 50, done: 30, failed: 2 }), [18, 0, 30, 2]);
+  assert.deepEqual(await after({ items: 0, done: 0, failed: 0 }), [7, 0, 3, 1]);
 });
 
 test('nothing is written before each master has told its figures, or has ended', async (t) => {

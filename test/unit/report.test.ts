@@ -326,6 +326,14 @@ test('only root counts; anybody names an item that failed for good', () => {
   assert.deepEqual(silent.written, []);
 });
 
+test('a master that has failed before it read the ledger prints no counts', () => {
+  const summary = { ...SUMMARY, items: 0, done: 0, failed: 0, failedItems: [] };
+  const error = { code: 'E_NOT_QUALIFIED', message: 'the proof failed' } as const;
+  const report = reportOf({ exitCode: 65, error, rank: 0, summary }, { run: 'r', elapsedMs: 1 });
+  const text = textReport(report, { colour: false, output: 'out', logsOptions: [] });
+  assert.match(text, /^flockstep: failed \(.*, exit 65\)\n/);
+});
+
 test('counters of an empty job do not divide by zero', () => {
   assert.match(
     counterLine({ ...COUNTERS, items: 0, done: 0, failed: 0 }, 0),

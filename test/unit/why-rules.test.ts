@@ -5,6 +5,7 @@ import { whyWithAllocations } from '../../src/text/allocations.ts';
 import { describeCause } from '../../src/text/why.ts';
 import {
   causesOf,
+  hasRunFailed,
   needsAction,
   type JobDiagnosis,
   type MasterFacts,
@@ -67,7 +68,12 @@ const THREE = ['alpha', 'beta', 'gamma'].map((host, rank) => master(rank, { host
 const FAILED = [master(0, { isAlive: false, lifecycle: 'failed' })];
 const BROKEN_LOCK = {
   masters: FAILED,
-  failedProof: { generation: '2', hosts: ['alpha', 'beta'] },
+  failedProof: {
+    generation: '2',
+    hosts: ['alpha', 'beta'],
+    lock: 'flock',
+    evidence: '/e/1.2.json',
+  } as const,
   abort: {
     ...{ rank: 1, code: 'E_CONTROL' },
     text: 'proving the lock again failed (renewal 2): master 1 excluded failed: got the lock',
@@ -273,7 +279,8 @@ for (const [what, facts, expected] of SITUATIONS)
     for (const cause of causesOf(facts)) {
       const { text, remedy } = describeCause(cause, PLACE);
       assert.match(text, /^[A-Z].*\.$/);
-      assert.doesNotMatch(text + remedy, /undefined|null|NaN|\.\.|\s\s|[—–]/);
+      const prose = text + remedy.replaceAll('\n  flockstep ', ' flockstep ');
+      assert.doesNotMatch(prose, /undefined|null|NaN|\.\.|\s\s|[—–]/);
       const isUnhelped = needsAction(cause.kind) && cause.kind !== 'dead-master';
       assert.equal(isUnhelped && remedy === '', false, 'it says what to do');
     }
@@ -303,10 +310,10 @@ const textsOf = (more: Partial<JobDiagnosis>): string =>
     .flatMap((cause) => Object.values(describeCause(cause, PLACE)))
     .join('\n');
 
-test('after exit status 70 the cause comes first, and running again last', () => {
+test('after exit status 70 the cause comes first, and then the commands to run', () => {
   assert.match(
     textsOf(BROKEN_LOCK),
-    /^The run ended with exit status 70, because the proof of the lock failed in renewal 2: master 1 excluded failed: got the lock \[E_CONTROL].*\nRemove this cause first.*doctor.*alpha, beta.*Then run/,
+    /^The run ended with exit status 70, because the proof of the lock failed in renewal 2: master 1 excluded failed: got the lock \[E_CONTROL].*\nHave the lock .* repaired.*\n  flockstep doctor .*\n.*alpha, beta.*\n  flockstep qualify .*\nWhen it passes, start.*\n  flockstep inspect \/e\/1.2.json$/,
   );
   const bug = { rank: 0, code: 'E_INVARIANT', text: 'a check failed' };
   assert.match(
@@ -315,6 +322,32 @@ test('after exit status 70 the cause comes first, and running again last', () =>
   );
   const stop = { rank: 0, code: 'E_MEMBER_LOST', text: 'master 1 is silent' };
   assert.match(textsOf({ ...BROKEN_LOCK, abort: stop }), /\nRun the same command again/);
+});
+
+test('locks by names are advised only for a kernel lock that is local or missing', () => {
+  const advises = (text: string, lock: 'flock' | 'names'): boolean =>
+    textsOf({
+      ...BROKEN_LOCK,
+      failedProof: { ...BROKEN_LOCK.failedProof, lock },
+      abort: { ...BROKEN_LOCK.abort, text },
+    }).includes('try --lock names');
+  const twice = 'got the lock while another master held it';
+  assert.deepEqual(
+    [advises(twice, 'flock'), advises(twice, 'names'), advises('flock failed with EIO', 'flock')],
+    [true, false, false],
+  );
+});
+
+test('without open items, a run has failed if its lock has, or if it never had an item', () => {
+  const finished = items({ pending: 0, leased: 0, done: 10 });
+  const none = { ...finished, items: 0, done: 0 };
+  const codes = ['E_CONTROL', 'E_NOT_QUALIFIED', 'E_MEMBER_LOST'];
+  const failed = (counts: typeof none) => codes.filter((code) => hasRunFailed({ code }, counts));
+  assert.deepEqual(failed(finished), ['E_CONTROL', 'E_NOT_QUALIFIED']);
+  assert.deepEqual(failed(none), codes);
+  assert.equal(hasRunFailed(null, none), false);
+  const abort = { rank: 0, code: 'E_MEMBER_LOST', text: 'master 1 is silent' };
+  assert.match(textsOf({ masters: FAILED, items: none, abort }), /\nRun the same command again\.$/);
 });
 
 test('a slow client is named alone only if another one is quick', () => {

@@ -155,7 +155,7 @@ const openAndRun =
       },
     });
     figures?.end();
-    await Promise.all([notes.end(outcome), metrics.endMetrics(outcome.exitCode)]);
+    await Promise.all([notes.end(outcome), metrics.endMetrics(outcome.exitCode, outcome.summary)]);
     await Promise.race([attempts.close(), sleep(LOG_CLOSE_MS)]);
     return outcome;
   };

@@ -41,23 +41,30 @@ const recordOf = (audit: Audit & Pick<Verification, 'contents'>): Verification =
 
 const textOf = (record: Verification, roots: Readonly<Record<string, string>>): string => {
   const { views, evidence, verified, transactions, items, coverage, results, findings } = record;
+  const { failedProofs, lastProofError } = record;
+  const failed = failedProofs === undefined ? '' : `, ${failedProofs} failed`;
   const shown = findings.slice(0, FINDINGS_SHOWN);
   const more = record.findingsCount - shown.length;
   const checked = [
     plural(views, 'view'),
-    `${plural(evidence, 'evidence record')} (${verified} verified)`,
+    `${plural(evidence, 'evidence record')} (${verified} verified${failed})`,
     plural(transactions, 'transaction'),
     plural(items, 'item'),
     ...(coverage === undefined ? [] : [plural(coverage, 'coverage record')]),
     results === null ? 'results not checked' : plural(results, 'result'),
     ...(record.contents === undefined ? [] : [plural(record.contents, 'stored file')]),
   ].join(', ');
-  const verdict =
-    record.findingsCount === 0
+  const intact =
+    lastProofError === undefined
       ? 'everything holds'
-      : `${plural(record.findingsCount, 'statement')} not true`;
+      : 'the records are intact, but a proof has failed';
+  const verdict =
+    record.findingsCount === 0 ? intact : `${plural(record.findingsCount, 'statement')} not true`;
   return [
     `flockstep: ${verdict}: job ${record.epoch.slice(0, 12)}, ${checked}`,
+    ...(lastProofError === undefined
+      ? []
+      : [`  the last proof of the lock has failed: ${printable(lastProofError)}`]),
     ...shown.map(({ root, path, text }) => `  ${roots[root] ?? root}/${path}: ${text}`),
     ...(more > 0 ? [`  and ${more} more`] : []),
     '',

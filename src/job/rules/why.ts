@@ -8,6 +8,7 @@
  */
 import type { LedgerCounts } from '../../records/items/item.ts';
 import { ERRORS, knownCode } from '../../records/errors.ts';
+import type { LockKind } from '../../records/lock-kinds.ts';
 import { slowClientsOf, type MeasuredDelays, type SlowClients } from './slow-clients.ts';
 import { hasEnded } from '../../members/rules/register.ts';
 
@@ -90,6 +91,9 @@ export interface FailedProof {
   readonly generation: string;
   /** The distinct hosts of its masters. */
   readonly hosts: readonly string[];
+  readonly lock: LockKind;
+  /** The path of its evidence record on this host. */
+  readonly evidence: string;
 }
 
 export interface FreeSpace {
@@ -160,6 +164,8 @@ export type Cause =
       /** Masters whose process is gone although their register does not say that they ended. */
       readonly gone: readonly MasterFacts[];
       readonly isCutShort: boolean;
+      /** The ledger has no item at all, as that of a group whose programs only communicate. */
+      readonly hasNoItems?: boolean;
       /** Present if this proof has ended the run. */
       readonly failedProof?: FailedProof;
     }
@@ -289,6 +295,16 @@ export const isFatal = (code: string): boolean =>
 /** With any other code, the failed proof was a timeout that the run has survived. */
 const PROOF_CODES: ReadonlySet<string> = new Set(['E_CONTROL', 'E_LOCK', 'E_NOT_QUALIFIED']);
 
+/**
+ * Whether a run has failed although no item is open. The programs of a group may have no items, or
+ * more to do than those, so only their abort record shows it.
+ */
+export const hasRunFailed = (
+  abort: { readonly code: string } | null,
+  items: LedgerCounts | null,
+): boolean =>
+  abort !== null && (isFatal(abort.code) || PROOF_CODES.has(abort.code) || items?.items === 0);
+
 const noLiveMaster = (job: JobDiagnosis, left: number): Cause => {
   const ended = job.notes.find(({ kind }) => kind === 'ended');
   const failed = job.masters.find(({ failure }) => failure !== null)?.failure;
@@ -296,7 +312,8 @@ const noLiveMaster = (job: JobDiagnosis, left: number): Cause => {
   const gone = job.masters.filter((master) => master.process === 'absent' && !hasEnded(master));
   const { isCutShort, failedProof } = job;
   const isOfProof = failedProof !== undefined && PROOF_CODES.has(code);
-  const cause = { kind: 'nobody-works', left, code, said: text, gone, isCutShort } as const;
+  const known = { left, code, said: text, gone, isCutShort, hasNoItems: job.items?.items === 0 };
+  const cause = { kind: 'nobody-works', ...known } as const;
   return isOfProof ? { ...cause, failedProof } : cause;
 };
 
@@ -427,8 +444,7 @@ export const causesOf = (facts: WhyFacts): readonly Cause[] => {
   if (job === null) return first.length > 0 ? first : [{ kind: 'nobody-works', ...NEVER_STARTED }];
   const { items, masters } = job;
   if (masters.some(({ isAlive }) => isAlive)) return [...first, ...causesWhileRunning(facts, job)];
-  // The programs of a group may have no items at all, so their failure is not a finished job.
-  const isAborted = isFatal(job.abort?.code ?? '');
+  const isAborted = hasRunFailed(job.abort, items);
   const isOver = items !== null && openCount(items) === 0 && !job.isCutShort && !isAborted;
   if (isOver && arrivals(facts).length === 0)
     return [{ kind: 'finished', done: items.done - (items.earlier ?? 0), failed: items.failed }];

@@ -29,6 +29,7 @@ import type { JobPlace } from '../locate.ts';
 import { commandsOf, notesOf, type RecentCommands } from './logs.ts';
 import { arrivedMasters, isGoneHere, masterFacts, watchMembers } from './masters.ts';
 import { recentDelays } from '../../proof/delays.ts';
+import { evidenceName } from '../../proof/rules/evidence.ts';
 import { readState, type JobState } from '../state.ts';
 
 const READS = 9;
@@ -134,10 +135,16 @@ const delayedItem = (survey: LeaseSurvey | null): { delayed?: DelayedItem } => {
   return {};
 };
 
-const failedProofOf = ({ view, proof }: JobState): Pick<JobDiagnosis, 'failedProof'> => {
+const failedProofOf = (
+  directory: RealDirectory,
+  { view, proof }: JobState,
+): Pick<JobDiagnosis, 'failedProof'> => {
   if (proof === null || proof.clean || proof.view !== view.view) return {};
   const hosts = [...new Set(view.members.map(({ host }) => printable(host)))];
-  return { failedProof: { generation: proof.generation, hosts } };
+  const { generation, lock = 'flock' } = proof;
+  const name = evidenceName({ view: view.view, generation: BigInt(generation) });
+  const evidence = directory.hostPath(layout.evidence(view.epoch, name));
+  return { failedProof: { generation, hosts, lock, evidence } };
 };
 
 const jobFacts = async (job: JobReader, onStep: OnStep): Promise<JobDiagnosis> => {
@@ -178,7 +185,7 @@ const jobFacts = async (job: JobReader, onStep: OnStep): Promise<JobDiagnosis> =
       error: printable(proof.error),
     },
     delays: recentDelays(directory, view, PROOFS_READ),
-    ...failedProofOf(state),
+    ...failedProofOf(directory, state),
     abort: abort && { rank: abort.rank, code: abort.code, text: printable(abort.text) },
   };
 };

@@ -250,6 +250,7 @@ export const describeEvidence = (evidence: Evidence): Description => {
     [
       evidence.error !== '' && fact('error', evidence.error),
       fact('job', evidence.epoch),
+      fact('lock', evidence.lock ?? 'flock'),
       fact(
         'counted',
         Object.entries(evidence.counts)

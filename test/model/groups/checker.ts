@@ -10,7 +10,7 @@
  */
 import { checkCollectives } from './check-collectives.ts';
 import { checkPairs, type Answer } from './check-pairs.ts';
-import { Facts, isGivenUp } from './facts.ts';
+import { Facts, isGivenUp, OWN_END } from './facts.ts';
 import type { History } from './history.ts';
 
 /** Whether nobody has died, no file was damaged, and nothing that carries a value was given up. */
@@ -20,7 +20,7 @@ export const isOrderly = ({ incidents, operations, damaged, mountRefusedAt }: Hi
   incidents.every(({ kind }) => kind !== 'killed' && kind !== 'stalled-beyond-ttl') &&
   operations.every(
     (each) =>
-      !['E_INTERRUPTED', 'E_CONTROL'].includes(each.failure?.reason ?? '') &&
+      !OWN_END.includes(each.failure?.reason ?? '') &&
       (each.type === 'receive' || !isGivenUp(each)) &&
       (each.type !== 'call' || (each.result as Answer | undefined)?.kind !== 'unknown'),
   );

@@ -4,7 +4,13 @@ import type { History, Incident, Operation } from './history.ts';
 export type OperationOf<Type> = Extract<Operation, { type: Type }>;
 
 /** The reasons with which a member's own end fails its operations. */
-const OWN_END = ['E_INTERRUPTED', 'E_CONTROL'];
+export const OWN_END = [
+  'E_INTERRUPTED',
+  'E_CONTROL',
+  'E_EVICTED',
+  'E_MEMBER_LOST',
+  'E_NOT_QUALIFIED',
+];
 const DOOMS: readonly Incident['kind'][] = ['killed', 'stalled-beyond-ttl', 'leaving'];
 
 export const endOf = ({ ended }: Operation): number => ended?.at ?? Infinity;
