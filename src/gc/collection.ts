@@ -48,6 +48,8 @@ export const collectGarbage = async (
   fill(plan, found, options);
   await options.store?.perform(found, budget);
   if (!isDry) await plan.perform();
+  const committing =
+    found.ledger?.states.reduce((sum, shard) => sum + shard.committing.size, 0) ?? 0;
   const record: Collection = {
     schema: 'flockstep-collection-v1',
     exitCode: budget.exitCode,
@@ -55,6 +57,7 @@ export const collectGarbage = async (
     live: found.live.length,
     epoch: found.job?.view.epoch ?? '',
     open: found.ledger === null ? null : openItems(found.ledger.states),
+    ...(committing > 0 && { committing }),
     actions: plan.actions
       .slice(0, ACTIONS_MAX)
       .map(({ kind, path }) => ({ kind, path: printable(path) })),

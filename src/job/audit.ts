@@ -417,6 +417,9 @@ interface Expected {
   readonly isFreed: (attempt: Attempt) => boolean;
 }
 
+/** Ends the finding about a record that any master writes again, without running its item. */
+export const UNFINISHED_RECORD = '; no master has finished writing it, and the next run does that';
+
 /** Null for the result of a retired job, which stays beside those of the next one. */
 const resultTexts = (
   output: Readable,
@@ -426,7 +429,8 @@ const resultTexts = (
 ): string[] | null => {
   const result = openAt(output, path, RESULT, RESULT_BYTES_MAX);
   if (result === null) return [];
-  if (typeof result === 'string') return [result];
+  if (typeof result === 'string')
+    return [known.state?.phase === 'committing' ? `${result}${UNFINISHED_RECORD}` : result];
   if (result.epoch !== known.epoch)
     return retired.has(result.epoch) ? null : [`is a result of epoch ${result.epoch}`];
   return faultsOf(result, output.readFresh(path, RESULT_BYTES_MAX), known);

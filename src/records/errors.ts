@@ -166,7 +166,7 @@ export const ERRORS = {
   E_EARLIER_FAILED: {
     exitCode: 1,
     cause: 'Items have failed in an earlier step (--from), so this step lacks them.',
-    remedy: 'Complete that step, for example with --retry-failed, then run the later steps again.',
+    remedy: 'Complete that step, then run the later steps again.',
   },
   E_EARLIER_UNFINISHED: {
     exitCode: 75,

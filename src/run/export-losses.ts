@@ -10,7 +10,8 @@ import { faultOfFile, hasStamp } from '../job/store/damage.ts';
 import { Losses, LOST_RECORD } from '../job/store/losses.ts';
 import { remakeAdvice } from '../job/store/remake-line.ts';
 import type { Loss } from '../ports/store.ts';
-import type { Result } from '../records/result.ts';
+import type { ItemState } from '../records/items/item.ts';
+import { parseInlineResult, type Result } from '../records/result.ts';
 import { plural, printable } from '../words/words.ts';
 import { ResultRecords } from '../job/results/records.ts';
 import { shardOf } from '../ledger/rules/ledger.ts';
@@ -44,12 +45,32 @@ export class ExportLosses {
     return this.dir === null ? null : (this.opened ??= findJob(this.dir));
   }
 
+  private async stateOf(job: JobReader, item: string): Promise<ItemState | undefined> {
+    const { states, shards } = await job.ledger();
+    return states[shardOf(item, shards)]?.items.get(item);
+  }
+
+  /** The ledger holds a small record until a master has published it. Null unless its files are stored. */
+  async committedRecord({ item, status, startedAt }: ItemResult): Promise<Result | null> {
+    const job = status === 'done' ? await this.job() : null;
+    const sealed = job === null ? undefined : (await this.stateOf(job, item))?.sealed;
+    const record = sealed === undefined ? null : parseInlineResult(sealed);
+    return record?.startedAt === startedAt && this.records.isPublished(record) ? record : null;
+  }
+
+  /** Continues "N results could not be read". Only a master completes a record. */
+  async adviceForUnread(): Promise<string> {
+    const liveness = await (await this.job())?.members();
+    return liveness?.members.some(({ alive }) => alive) === false
+      ? ', and no master is alive: repeat the line that ran the job, then export again'
+      : ', try again';
+  }
+
   /** For a row whose record was not found. False if a run may be writing or replacing that record. */
   async hasLostRecord({ item }: ItemResult): Promise<boolean> {
     const job = await this.job();
     if (job === null) return true;
-    const { states, shards } = await job.ledger();
-    const { phase, grants: token = 0 } = states[shardOf(item, shards)]?.items.get(item) ?? {};
+    const { phase, grants: token = 0 } = (await this.stateOf(job, item)) ?? {};
     if (phase !== 'done') return phase === 'failed';
     return this.records.ofFinished({ epoch: job.view.epoch, item, token }) === null;
   }

@@ -257,10 +257,11 @@ class Export {
   private async wholeRecordOf(result: ItemResult): Promise<Result | null | 'unusable'> {
     if (result.path === null) return null;
     const { records, epoch } = this.source;
-    const record = records.of(result);
+    const found = records.of(result);
     const isOther =
-      record?.epoch === epoch && (result.startedAt ?? record.startedAt) !== record.startedAt;
-    if (record === null || isOther) {
+      found?.epoch === epoch && (result.startedAt ?? found.startedAt) !== found.startedAt;
+    const record = found === null || isOther ? await this.losses.committedRecord(result) : found;
+    if (record === null) {
       if (await this.losses.hasLostRecord(result)) this.losses.note(result, LOST_RECORD);
       else this.counts.missing += 1;
       return 'unusable';
@@ -440,7 +441,8 @@ export const exportResults = async (
     removed > 0 &&
       `${plural(removed, 'result')} removed that ${removed === 1 ? 'is' : 'are'} not current`,
     mended > 0 && `${plural(mended, 'file')} there had been cut short`,
-    missing > 0 && `${plural(missing, 'result')} could not be read, try again`,
+    missing > 0 &&
+      `${plural(missing, 'result')} could not be read${await run.losses.adviceForUnread()}`,
     cut > 0 && `${plural(cut, 'output')} had been cut (--max-output keeps more)`,
   ];
   if (source.isQuiet !== true || mended + missing + cut > 0)

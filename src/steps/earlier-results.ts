@@ -299,7 +299,8 @@ export class EarlierResults {
       problems.push(
         problem(
           'failed',
-          `${plural(failed.length, 'item')} failed in ${name}: ${namesText(failed)}`,
+          `${plural(failed.length, 'item')} failed in ${name}: ${namesText(failed)} ` +
+            '(--retry-failed in that step runs them again)',
         ),
       );
     const endings = await endingsDigest(activity, this.follower.states());

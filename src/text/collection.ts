@@ -16,8 +16,12 @@ const ROWS = [
 const bytesText = (bytes: number): string =>
   bytes < 2 ** 20 ? `${Math.ceil(bytes / 1024)} KiB` : sizeText(bytes);
 
-const spaceLines = ({ space }: Collection): string[] => {
+const spaceLines = ({ space, committing }: Collection): string[] => {
   if (space === undefined) return [];
+  const freedBy = (key: string, option: string | null): string | null =>
+    key === 'attempts' && committing !== undefined
+      ? `a run of the job (it completes ${plural(committing, 'result')}), then --yes`
+      : option;
   const line = (title: string, size: string, inodes: string, option: string | null): string =>
     `${title.padEnd(24)}${size.padStart(11)}${inodes.padStart(10)}  ${option ?? ''}`.trimEnd();
   return [
@@ -26,7 +30,7 @@ const spaceLines = ({ space }: Collection): string[] => {
     // The directory of the attempts itself stays.
     ...ROWS.filter(([key]) => key !== 'attempts' || space.attempts.inodes > 1).map(
       ([key, title, option]) =>
-        line(title, bytesText(space[key].bytes), String(space[key].inodes), option),
+        line(title, bytesText(space[key].bytes), String(space[key].inodes), freedBy(key, option)),
     ),
   ];
 };

@@ -1285,6 +1285,14 @@ export const MUTANTS: readonly Mutant[] = [
     pattern: /the demonstration/,
   },
   {
+    name: 'export-prunes-after-a-refused-gather',
+    file: 'cli/commands/results.ts',
+    text: 'return problems.length === 0;',
+    replacement: 'return true;',
+    tests: ['process/pipeline'],
+    pattern: /refused for a lost record/,
+  },
+  {
     name: 'group-ends-calls-at-a-view-change',
     file: 'agent/group/caller.ts',
     text: 'await link.calls.call(member, CALL, args, { guarded, signal, deadlineMs })',

@@ -86,7 +86,7 @@ test('a failure two steps before blocks only its group, until the step between h
   await shell.expect(1, ...first);
   await shell.expect(1, 'run --from a --output b', COPYING);
   const { stderr } = await shell.expect(1, 'run --from b --group-by who --output c', merging);
-  assert.match(stderr, /1 item failed in a: bob 2; 1 group \(bob\)/);
+  assert.match(stderr, /1 item failed in a: bob 2 \(--retry-failed [^)]*\); 1 group \(bob\)/);
   assert.deepEqual(shell.lines('merged'), ['ann 1 2']);
   await shell.expect(1, 'run --from b --group-by who --output c --allow-failed', merging);
   shell.remove('bob2');
@@ -114,6 +114,21 @@ test('a failure two steps before blocks only its group, until the step between h
   assert.match((await last.ended).stderr, /waiting for process \d+/);
   await assertRefused(shell, 'c', 'a', 2, /cycle/);
   assert.deepEqual(shell.lines('merged'), ['ann 1 2', 'bob 1', 'bob 1 2']);
+});
+
+test('a gather that is refused for a lost record advises no retry, and its export stays', async (context) => {
+  const shell = new Shell(context);
+  const gather = ['run --from a --gather --output b --export final', 'cat {}/*/stdout'] as const;
+  await shell.expect(0, 'run --output a', 'echo {}', ':::', 'ann', 'bob');
+  await shell.expect(0, ...gather);
+  const names = readdirSync(join(shell.path, 'a/results'), { recursive: true, encoding: 'utf8' });
+  shell.remove(`a/results/${names.find((name) => name.endsWith('.json')) ?? assert.fail()}`);
+  const refused = await shell.expect(1, ...gather);
+  assert.match(refused.stderr, /a has lost the results of \w+ \(--rerun changed/);
+  assert.doesNotMatch(refused.stderr, /--retry-failed/);
+  const { stderr } = await shell.expect(0, 'results b --current --export final');
+  assert.deepEqual(shell.lines('final/all/stdout'), ['ann', 'bob']);
+  assert.match(stderr, /this export removes nothing/);
 });
 
 test('every name gets one directory of its own in a group, and wrong pipelines are refused', async (context) => {

@@ -142,6 +142,24 @@ test('P-280: gc removes nothing that a silent master or another job may need', a
   assert.equal(sh('cat o/files/*/* | sort'), 'ann\nother');
 });
 
+test('without a master, a committed result is exported, and verify and gc name the run that completes it', async (context) => {
+  const { expect, sh } = project(context);
+  sh('mkdir o; echo in the way >o/results');
+  await expect(69, 'run --output o SCRIPT ::: ann', 'echo {} >{out}/f');
+  sh('rm o/results');
+  const item = (await expect(0, 'results o --columns item --csv')).stdout.trim().slice(-64);
+  sh(`mkdir -p o/results/${item.slice(0, 2)}; : >o/results/${item.slice(0, 2)}/${item}.json`);
+  await expect(0, 'results o --export e');
+  assert.equal(sh('cat e/ann/f'), 'ann');
+  const verified = await expect(1, 'verify o --contents');
+  assert.match(verified.stdout, /json: empty; .* the next run/);
+  assert.doesNotMatch(verified.stderr, /--rerun/);
+  assert.match((await expect(0, 'gc o --yes')).stdout, /unfinished attempts .* a run of the job/);
+  await expect(0, 'run --output o SCRIPT ::: ann', 'echo {} >{out}/f');
+  await expect(0, 'verify o --contents');
+  assert.doesNotMatch((await expect(0, 'gc o --yes')).stdout, /unfinished attempts/);
+});
+
 test('gc keeps the contents of a committing item, which needs no stage, and frees uncommitted ones', async (context) => {
   const { expect, sh } = project(context);
   const script = `echo {} >>ran; ${WRITE}`;

@@ -23,6 +23,9 @@ for (const [name, lines] of [
     execFileSync('tar', ['xzf', join(folder, 'state-eefef21-committing.tgz'), '-C', root, name]);
     const cwd = join(root, name);
     assert.ok(!existsSync(join(cwd, 'out/files')));
+    const early = await command(['results', 'out', '--export', 'exported'], { cwd });
+    assert.equal(early.status, 1);
+    assert.match(early.stderr, /1 result could not be read, and no master is alive: repeat/);
     const run = 'run --output out --workers 1 --member-ttl 2 -- sh -c'.split(' ');
     for (const words of [
       ['gc', 'out', '--yes'],

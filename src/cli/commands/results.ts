@@ -22,6 +22,7 @@ import {
 import type { Parsed } from '../../options/parse.ts';
 import { namedPlace } from '../place.ts';
 import type { JobReader } from '../../job/open.ts';
+import { readStep } from '../../job/step-record.ts';
 import { lastSelection } from '../../ledger/selection/selections.ts';
 import { fieldNamesOf, hasUnreadFields } from '../../job/results/fields.ts';
 import { columnsOf, mayNameField, terminalTraitsOf, type Column } from './results-columns.ts';
@@ -126,6 +127,14 @@ const hasUnlisted = async ({ directory, view }: JobReader): Promise<boolean> => 
   return isIncomplete && selection > 1;
 };
 
+/** An item that a step has left out because of an earlier step is not current, but is still wanted. */
+const mayPrune = async (job: JobReader | null): Promise<boolean> => {
+  const problems = (job && (await readStep(job.directory)))?.end?.problems ?? [];
+  if (problems.length > 0)
+    printWarning('the last run lacked results of an earlier step, so this export removes nothing');
+  return problems.length === 0;
+};
+
 /** `shown` is null unless the waiting items were asked for. */
 const noteQueued = async (queued: QueuedJob, shown: Chosen | null): Promise<void> => {
   const { pending } = await queued.counts();
@@ -218,7 +227,7 @@ export const results = async (parsed: Parsed): Promise<number> => {
       records,
       listing,
       epoch,
-      prunes: values.current === true && !isPartial,
+      prunes: values.current === true && !isPartial && (await mayPrune(job)),
     };
     return Math.max(await exportResults(values.export, ended.rows, source), hasGap ? 1 : 0);
   }

@@ -8,7 +8,7 @@ import {
   whyVerification,
   type Verification,
 } from '../../records/generated/verification.ts';
-import { auditDirectory, type Audit } from '../../job/audit.ts';
+import { auditDirectory, UNFINISHED_RECORD, type Audit } from '../../job/audit.ts';
 import { placeOfJob } from '../../job/locate.ts';
 import { findJob } from '../../job/open.ts';
 import { FlockstepError, refuseUsage } from '../../records/errors.ts';
@@ -109,7 +109,10 @@ export const verify = async (parsed: Parsed): Promise<number> => {
   );
   const roots = { dir: directory.root, output: output?.root ?? '' };
   const status = await printRecord(record, parsed.values, () => textOf(record, roots));
-  if (contents && record.findings.some(({ root }) => root === 'output')) {
+  const hasLoss = record.findings.some(
+    ({ root, text }) => root === 'output' && !text.endsWith(UNFINISHED_RECORD),
+  );
+  if (contents && hasLoss) {
     const advice = remakeAdvice(job, 'the job', 'lost');
     await printMessage(`flockstep: to remake what is lost, ${advice}\n`);
   }
