@@ -10,7 +10,7 @@ import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { openCountingMount } from './counting-mount.ts';
-import { environment, FLOCKSTEP } from './product.ts';
+import { environment, THIS_BUILD } from './product.ts';
 
 /** `sha256sum` is the quickest command that does what commands do: it reads its input and prints. */
 export const COMMANDS = [
@@ -20,8 +20,6 @@ export const COMMANDS = [
 ] as const;
 /** Of the first command: shows what a run takes besides its items. */
 export const FEW = 10;
-/** Of the first command: what this run takes more than the usual one is the cost of warm items. */
-const LONG_RUN = 10_000;
 const COUNTED = 1000;
 const ROUNDS = 3;
 const RUN_SECONDS_MAX = '600';
@@ -37,8 +35,6 @@ export interface ItemsRow {
   /** One for each of COMMANDS. */
   readonly costs: readonly Cost[];
   readonly fewSeconds: number;
-  /** The processor time of the first command once V8 has optimized the code. Only for the tools of the README. */
-  readonly warmProcessorMs?: number;
   /** For each item; null where nothing can count it here. */
   readonly syncs: number | null;
   readonly files: number | null;
@@ -65,7 +61,7 @@ interface Contestant {
 
 const listOf = (input: string): string => `${input}.list`;
 
-const xargs = (processes: number): Contestant => ({
+export const xargs = (processes: number): Contestant => ({
   name: `\`xargs -P${processes}\``,
   words: (input, _, command) => [
     ...['xargs', '-0', '-a', listOf(input), '-n1', `-P${processes}`],
@@ -73,7 +69,7 @@ const xargs = (processes: number): Contestant => ({
   ],
 });
 
-const parallel = (jobs: number): Contestant => ({
+export const parallel = (jobs: number): Contestant => ({
   name: `\`parallel -j${jobs}\``,
   words: (input, _, command) => [
     ...['parallel', '--will-cite', '-0', '-q', '-a', listOf(input), `-j${jobs}`],
@@ -107,10 +103,10 @@ const pythonPeer = (tool: string, module: string): Contestant => ({
   usesSockets: true,
 });
 
-const flockstep = (masters: number, workers: number): Contestant => ({
+export const flockstep = (masters: number, workers: number, build = THIS_BUILD): Contestant => ({
   name: `flockstep, ${masters} × ${workers}`,
   words: (input, output, command) => [
-    ...[...FLOCKSTEP, 'run', '--quiet', '--input', input, '--output', output],
+    ...[...build.command, 'run', '--quiet', '--input', input, '--output', output],
     ...['--masters', String(masters), '--workers', String(workers), '--', ...command],
   ],
 });
@@ -165,7 +161,7 @@ const take = ({ seen, scratch }: Ground, words: readonly string[]): Taken => {
 const inputOf = (items: number): string => `in-${items}`;
 
 /** Files, and a list of them for those that take one. */
-const makeInput = ({ files }: Ground, items: number): void => {
+export const makeInput = ({ files }: Ground, items: number): void => {
   const input = inputOf(items);
   mkdirSync(join(files, input));
   const paths = Array.from({ length: items }, (_, index) => join(input, `${index}.txt`));
@@ -181,7 +177,7 @@ interface Run extends Taken {
   readonly left: number;
 }
 
-const run = (
+export const run = (
   ground: Ground,
   contestant: Contestant,
   items: number,
@@ -270,15 +266,6 @@ const costsOf = ({ few, many }: Times, counts: readonly number[]): Cost[] => {
   });
 };
 
-const warmCostOf = (
-  long: Run,
-  { many }: Times,
-  moreItems: number,
-): Pick<ItemsRow, 'warmProcessorMs'> => ({
-  warmProcessorMs:
-    Math.max(0, long.processorMs - medianOf(many[0] ?? [], 'processorMs')) / moreItems,
-});
-
 /** Each contestant meets each command once a round. */
 const takeTurns = (
   ground: Ground,
@@ -313,20 +300,14 @@ export const benchItems = async (options: { short: boolean }): Promise<ItemsPart
   const contestants = all.filter(({ why }) => why === '');
   const counts = COMMANDS.map(({ items, fewest }) => (options.short ? fewest : items));
   const counted = options.short ? (counts[0] ?? 0) : COUNTED;
-  const long = options.short ? 2 * counted : LONG_RUN;
   const scratch = mkdtempSync(join(tmpdir(), 'flockstep-bench-'));
   const files = join(scratch, 'files');
   const ground = { scratch, files, seen: files };
   try {
     mkdirSync(files);
-    for (const items of new Set([FEW, counted, long, ...counts])) makeInput(ground, items);
+    for (const items of new Set([FEW, counted, ...counts])) makeInput(ground, items);
     const rounds = options.short ? 1 : ROUNDS;
     const times = takeTurns(ground, contestants, counts, rounds);
-    const warm = contestants.map((each, index) =>
-      SHORT.some(({ name }) => name === each.name)
-        ? warmCostOf(run(ground, each, long), times[index] as Times, long - (counts[0] ?? 0))
-        : {},
-    );
     const requests = await countRequests(ground, contestants, counted);
     const rows = contestants.map((contestant, index): ItemsRow => {
       const { few = [], many = [] } = times[index] ?? {};
@@ -334,7 +315,6 @@ export const benchItems = async (options: { short: boolean }): Promise<ItemsPart
         runBy: contestant.name,
         costs: costsOf({ few, many }, counts),
         fewSeconds: medianOf(few, 'seconds'),
-        ...warm[index],
         syncs:
           noTrace === '' && contestant.usesSockets !== true
             ? forItem(counted, (items) => countSyncs(ground, contestant, items))

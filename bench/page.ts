@@ -10,6 +10,7 @@ import type { PythonPart } from './python.ts';
 import type { RenewalPart } from './renewal.ts';
 import type { ServerCost, ServerPart } from './server.ts';
 import type { UnchangedPart } from './unchanged.ts';
+import type { WarmPart } from './warm.ts';
 
 interface Where {
   readonly measuredOn: string;
@@ -23,6 +24,7 @@ interface Where {
 export interface BenchRecord {
   readonly schema: 'flockstep-bench-v2';
   readonly items?: ItemsPart & Where;
+  readonly warm?: WarmPart & Where;
   readonly files?: IdlePart & Where;
   readonly server?: ServerPart & Where;
   readonly unchanged?: UnchangedPart & Where;
@@ -59,13 +61,24 @@ const whereText = (where: Where): string =>
 const skippedText = ({ skipped }: { readonly skipped: readonly string[] }): string[] =>
   skipped.map((text) => `Skipped: ${text}.`);
 
-const warmText = ({ rows }: ItemsPart): string[] => {
-  const costs = rows.flatMap(({ runBy, warmProcessorMs: ms }) =>
-    ms === undefined ? [] : [`${runBy} ${figure(ms)}`],
-  );
-  return costs.length === 0
-    ? []
-    : [`A warm ${COMMANDS[0].name} item takes, in CPU ms: ${costs.join('; ')}.`];
+export const warmText = (part: WarmPart & Where): string => {
+  const [few, usual, many] = part.sizes;
+  return [
+    whereText(part),
+    table(
+      [
+        'CPU ms',
+        `a run of ${few} items`,
+        `each item up to ${usual}`,
+        `each further one up to ${many}`,
+      ],
+      part.rows.map(({ runBy, startMs, earlyMs, warmMs }) => [
+        runBy,
+        ...[startMs, earlyMs, warmMs].map(figure),
+      ]),
+    ),
+    ...skippedText(part),
+  ].join('\n\n');
 };
 
 export const itemsText = (part: ItemsPart & Where): string =>
@@ -85,7 +98,6 @@ export const itemsText = (part: ItemsPart & Where): string =>
     ),
     `A short run of ${FEW} items, including start and end, takes: ` +
       `${part.rows.map((row) => `${row.runBy} ${figure(row.fewSeconds)} s`).join('; ')}.`,
-    ...warmText(part),
     ...skippedText(part),
   ].join('\n\n');
 
@@ -280,6 +292,7 @@ export const renewalText = (part: RenewalPart & Where): string =>
 export const performanceBlocks = ({
   items,
   files,
+  warm,
   server,
   unchanged,
   space,
@@ -296,6 +309,7 @@ export const performanceBlocks = ({
 }: BenchRecord): Record<string, string> => ({
   items: items === undefined ? 'Not measured.' : itemsText(items),
   files: files === undefined ? 'Not measured.' : idleText(files),
+  warm: warm === undefined ? 'Not measured.' : warmText(warm),
   server: server === undefined ? 'Not measured.' : serverText(server),
   unchanged: unchanged === undefined ? 'Not measured.' : unchangedText(unchanged),
   space: space === undefined ? 'Not measured.' : idleText(space),
@@ -327,24 +341,21 @@ const IN_README = [
   ['`xargs -P2`', '`xargs`'],
 ] as const;
 
-const localTable = (items: ItemsPart | undefined): string[] => {
+const localTable = (items: ItemsPart | undefined, warm: WarmPart | undefined): string[] => {
   const found = IN_README.flatMap(([runBy, name]) =>
     (items?.rows ?? []).filter((row) => row.runBy === runBy).map((row) => ({ ...row, name })),
   );
-  const hasWarm = found.every(({ warmProcessorMs }) => warmProcessorMs !== undefined);
-  const rows = found.map(
-    ({ name, costs: [quickest, short], warmProcessorMs = null, fewSeconds }) => [
-      name,
-      `${figure(quickest?.processorMs ?? null)} ms`,
-      ...(hasWarm ? [`${figure(warmProcessorMs)} ms`] : []),
-      figure(short?.perSecond ?? null),
-      `${figure(fewSeconds)} s`,
-    ],
-  );
+  const rows = found.map(({ name, runBy, costs: [quickest, short], fewSeconds }) => [
+    name,
+    `${figure(quickest?.processorMs ?? null)} ms`,
+    `${figure(warm?.rows.find((row) => row.runBy === runBy)?.warmMs ?? null)} ms`,
+    figure(short?.perSecond ?? null),
+    `${figure(fewSeconds)} s`,
+  ]);
   const headings = [
     'two commands at once, run by',
     `processor time for one ${COMMANDS[0].name}`,
-    ...(hasWarm ? [`the same after ${COMMANDS[0].items} items`] : []),
+    `the same after ${COMMANDS[0].items} items`,
     `commands of ${COMMANDS[1].name} per second`,
     `a whole run of ${FEW} items`,
   ];
@@ -366,6 +377,6 @@ const serverTable = (server: ServerPart | undefined): string[] => {
   return [table(headings, rows)];
 };
 
-export const readmeBlocks = ({ items, server }: BenchRecord): Record<string, string> => ({
-  cost: [...localTable(items), ...serverTable(server)].join('\n\n') || 'Not measured.',
+export const readmeBlocks = ({ items, warm, server }: BenchRecord): Record<string, string> => ({
+  cost: [...localTable(items, warm), ...serverTable(server)].join('\n\n') || 'Not measured.',
 });

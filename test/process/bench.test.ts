@@ -28,12 +28,11 @@ test('the shortest benchmark of items has a figure in every cell, or names what 
       (name) => !name.includes('parallel') || !isSkipped(name),
     ),
   );
-  for (const { runBy, costs, fewSeconds, files, warmProcessorMs = -1, ...counted } of rows) {
+  for (const { runBy, costs, fewSeconds, files, ...counted } of rows) {
     assert.equal(costs.length, 3, runBy);
     const times = costs.flatMap(({ perSecond, processorMs }) => [perSecond, processorMs]);
     for (const time of [...times, fewSeconds])
       assert.ok(Number.isFinite(time) && time > 0, `${runBy}: ${time}`);
-    assert.ok(warmProcessorMs >= 0, runBy);
     assert.ok(files !== null && files >= 0, runBy);
     for (const [what, count] of Object.entries(counted))
       assert.ok(count === null ? isSkipped(what) : count >= 0, `${runBy}: ${what} ${count}`);
@@ -53,6 +52,16 @@ if (isLong)
     if (skipped.length > 0) return t.skip(skipped.join());
     assert.equal(rows.filter(({ value }) => value > 0).length, 5);
   });
+
+test('the shortest benchmark of warm items has the start apart from the items', async (t) => {
+  const json = join(temporaryDirectory(t), 'result.json');
+  await run(process.execPath, [main, '--short', '--only', 'warm', '--json', json]);
+
+  const { warm } = JSON.parse(readFileSync(json, 'utf8')) as BenchRecord;
+  const { runBy, startMs, earlyMs, warmMs } = warm?.rows.at(-1) ?? assert.fail('it has no row');
+  assert.equal(runBy, 'flockstep, 1 × 2');
+  assert.ok(startMs > 0 && Number.isFinite(earlyMs + warmMs));
+});
 
 test('the shortest benchmark of a slow server counts the waits of each tool, or names what is skipped', async (t) => {
   const json = join(temporaryDirectory(t), 'result.json');
@@ -159,7 +168,7 @@ test('a part that is not there is refused in one line that names those that are'
     assert.equal(code, 2);
     assert.equal(
       stderr,
-      'bench: there is no part control; there are items, files, server, space, idle, busy, python, resume, pipeline, open, done, unchanged, group, operations, renewal\n',
+      'bench: there is no part control; there are items, warm, files, server, space, idle, busy, python, resume, pipeline, open, done, unchanged, group, operations, renewal\n',
     );
     return true;
   });
