@@ -30,7 +30,7 @@ import { selectKept } from '../steering/add.ts';
 import { additionsOf } from '../steering/additions.ts';
 import { readHeldCancels } from '../steering/held-cancels.ts';
 import { endRound } from '../ledger/selection/rounds.ts';
-import { markListed } from '../ledger/selection/selections.ts';
+import { markListed, markRefused } from '../ledger/selection/selections.ts';
 import { inputBringer } from '../work/brought-inputs.ts';
 import { Exploration } from '../work/exploration.ts';
 import { MapCalls } from '../work/map-calls.ts';
@@ -182,12 +182,11 @@ export class JobWork {
     const { options, ports, incarnation, view, control } = membership;
     const { directory, clock, random, log } = ports;
     const locks = locksOfKind(ports.locks, () => membership.lock.kind);
-    const { epoch } = view;
-    const corpus = ports.corpus(epoch);
+    const corpus = ports.corpus(view.epoch);
     this.namesInputs = corpus.namesInputs?.() !== false;
     const ledger = new Ledger(
       {
-        epoch,
+        epoch: view.epoch,
         shards,
         view: view.view,
         incarnation,
@@ -216,7 +215,7 @@ export class JobWork {
     const work = new Work({
       options,
       workload: this.openWorkload(ledger, corpus),
-      epoch,
+      epoch: view.epoch,
       host: membership.inputs.identity?.host ?? '',
       clock,
       asksServer: () => ports.readsQuickly?.() === false,
@@ -225,6 +224,7 @@ export class JobWork {
       startWorkers: this.starterOnDemand(this.pool),
       ledger,
       emit: control.onEvent,
+      markRefused: () => markRefused(directory, view.epoch, this.run?.selection ?? selection),
       attempts: control.attempts,
       versions: this.changes.recording,
       awaitValidProof: this.context.awaitValidProof,
@@ -239,7 +239,7 @@ export class JobWork {
     });
     this.ledger = ledger;
     this.work = work;
-    this.resolveBring(inputBringer(work, { corpus, ledger, clock, directory, epoch }));
+    this.resolveBring(inputBringer(work, { corpus, ledger, clock, directory, epoch: view.epoch }));
     this.mapCalls = this.mapCallsOf(work, ledger, corpus);
     for (const worker of this.readyEarly.splice(0)) work.workerReady(worker);
   }

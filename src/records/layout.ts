@@ -59,6 +59,8 @@ export const layout = {
     `epochs/${epoch}/selections/${selection}`,
   selectionListed: (epoch: string, selection: number): SharedPath =>
     `epochs/${epoch}/selections/${selection}.listed`,
+  selectionRefused: (epoch: string, selection: number): SharedPath =>
+    `epochs/${epoch}/selections/${selection}.refused`,
   /** The list of items of each `add`. */
   additions: (epoch: string): SharedPath => `epochs/${epoch}/additions`,
   addition: (epoch: string, digest: string): SharedPath =>

@@ -1287,10 +1287,18 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'export-prunes-after-a-refused-gather',
     file: 'cli/commands/results.ts',
-    text: 'return problems.length === 0;',
-    replacement: 'return true;',
+    text: 'problems.length === 0 && !hasRefused',
+    replacement: '!hasRefused',
     tests: ['process/pipeline'],
     pattern: /refused for a lost record/,
+  },
+  {
+    name: 'export-prunes-a-refused-input',
+    file: 'work/input-import.ts',
+    text: 'await this.context.markRefused?.()',
+    replacement: 'void 0',
+    tests: ['process/export'],
+    pattern: /refused an input/,
   },
   {
     name: 'group-ends-calls-at-a-view-change',

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { command } from '../support/command.ts';
 import { makeGround } from './cli-helpers.ts';
+import { Shell } from './pipeline-helpers.ts';
 
 const jobOn = (t: TestContext) => {
   const { path: cwd } = makeGround(t, 0);
@@ -88,6 +89,23 @@ test('--current removes only what this job has exported, and another job is not 
   const left = ['.flockstep-export', '.flockstep-export~', 'both', 'noted', 'theirs'];
   assert.deepEqual(fs.readdirSync(at('')).toSorted(), left);
   assert.deepEqual(fs.readdirSync(at('noted')), ['mine']);
+});
+
+test('--current removes nothing while the last run has refused an input', async (t) => {
+  const shell = new Shell(t);
+  const run = ['run --input in --output o --export e', 'cat {}'] as const;
+  for (const name of ['a', 'b']) shell.write(`in/${name}`, `${name}\n`);
+  await shell.expect(0, ...run);
+  shell.remove('in/b');
+  fs.symlinkSync('b', join(shell.path, 'in/b'));
+  await shell.expect(1, ...run);
+  const { stderr } = await shell.expect(0, 'results o --current --export e');
+  assert.deepEqual(shell.lines('e/b/stdout'), ['b']);
+  assert.match(stderr, /refused some inputs, so this export removes nothing/);
+  shell.remove('in/b');
+  await shell.expect(0, ...run);
+  await shell.expect(0, 'results o --current --export e');
+  assert.deepEqual(shell.lines('e/b/stdout'), []);
 });
 
 test("an export keeps and names the user's files, whether it repairs, replaces or removes", async (t) => {

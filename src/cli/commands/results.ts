@@ -23,7 +23,7 @@ import type { Parsed } from '../../options/parse.ts';
 import { namedPlace } from '../place.ts';
 import type { JobReader } from '../../job/open.ts';
 import { readStep } from '../../job/step-record.ts';
-import { lastSelection } from '../../ledger/selection/selections.ts';
+import { hasRefusedInputs, lastSelection } from '../../ledger/selection/selections.ts';
 import { fieldNamesOf, hasUnreadFields } from '../../job/results/fields.ts';
 import { columnsOf, mayNameField, terminalTraitsOf, type Column } from './results-columns.ts';
 import { ResultRecords } from '../../job/results/records.ts';
@@ -127,12 +127,15 @@ const hasUnlisted = async ({ directory, view }: JobReader): Promise<boolean> => 
   return isIncomplete && selection > 1;
 };
 
-/** An item that a step has left out because of an earlier step is not current, but is still wanted. */
+/** An item that the last run could not take is not current, but is still wanted. */
 const mayPrune = async (job: JobReader | null): Promise<boolean> => {
-  const problems = (job && (await readStep(job.directory)))?.end?.problems ?? [];
-  if (problems.length > 0)
-    printWarning('the last run lacked results of an earlier step, so this export removes nothing');
-  return problems.length === 0;
+  if (job === null) return true;
+  const problems = (await readStep(job.directory))?.end?.problems ?? [];
+  const hasRefused = await hasRefusedInputs(job.directory, job.view.epoch);
+  if (problems.length === 0 && !hasRefused) return true;
+  const why = hasRefused ? 'refused some inputs' : 'lacked results of an earlier step';
+  printWarning(`the last run ${why}, so this export removes nothing`);
+  return false;
 };
 
 /** `shown` is null unless the waiting items were asked for. */

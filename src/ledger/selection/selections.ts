@@ -95,3 +95,19 @@ export const markListed = (
   epoch: string,
   selection: number,
 ): Promise<void> => directory.makeDirectory(layout.selectionListed(epoch, selection));
+
+export const markRefused = (
+  directory: SharedDirectory,
+  epoch: string,
+  selection: number,
+): Promise<void> => directory.makeDirectory(layout.selectionRefused(epoch, selection));
+
+/** Whether a master has refused an input of the last selection, which therefore lacks its item. */
+export const hasRefusedInputs = async (
+  directory: Pick<SharedDirectory, 'listFresh'>,
+  epoch: string,
+): Promise<boolean> => {
+  const { selection } = await lastSelection(directory, epoch);
+  const names = await listInJob(directory, epoch, layout.selections(epoch));
+  return names?.includes(`${selection}.refused`) === true;
+};
