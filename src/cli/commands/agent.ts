@@ -125,22 +125,21 @@ const readLines = (agent: Agent, output: Output, program: Program, gone: () => v
   output.onFailure = gone;
 };
 
-const openAndRun =
-  (
-    settings: Settings,
-    log: typeof silentLog,
-    flags: Parsed['values'],
-  ): ConstructorParameters<typeof Agent>[0]['run'] =>
-  async (pool, control) => {
+const openAndRun = (
+  settings: Settings,
+  log: typeof silentLog,
+  flags: Parsed['values'],
+): ConstructorParameters<typeof Agent>[0]['run'] => {
+  const hasMetrics = flags.metrics !== undefined;
+  return async (pool, control) => {
     const notes = new Notes(settings);
     const host = hostOptions(settings, notes.wrap(log));
     const ports = await openHost(host, settings.master, pool);
     const attempts = failureLog(settings.dir);
     const metrics = new MetricsAndNotify(flags, settings, (line) => void printMessage(line));
-    const figures =
-      flags.metrics === undefined
-        ? null
-        : new FiguresPublisher(settings.master.workers, (told) => metrics.onMessage(told));
+    const figures = hasMetrics
+      ? new FiguresPublisher(settings.master.workers, (told) => metrics.onMessage(told))
+      : null;
     const outcome = await runMaster(settings.master, notes.follow(ports), {
       ...control,
       attempts,
@@ -159,6 +158,7 @@ const openAndRun =
     await Promise.race([attempts.close(), sleep(LOG_CLOSE_MS)]);
     return outcome;
   };
+};
 
 export const agent = async (parsed: Parsed): Promise<number> => {
   const launched = placementOf(process.env);
