@@ -70,13 +70,21 @@ const nullIfAbsent = (error: unknown): null => {
   throw error;
 };
 
+/** `promisify` gives a result of another shape if a program has wrapped the functions of `node:fs`. */
+const countOf = (
+  call: (done: (error: Error | null, count: number) => void) => void,
+): Promise<number> =>
+  new Promise((resolve, reject) =>
+    call((error, count) => (error ? reject(error) : resolve(count))),
+  );
+
 export const pooledCalls: FileCalls = {
   isQuick: false,
   open: (path, flags, mode) => promisify(fs.open)(path, flags, mode),
   close: (descriptor) => promisify(fs.close)(descriptor),
-  read: async (descriptor, target, position) =>
-    (await promisify(fs.read)(descriptor, target, 0, target.length, position)).bytesRead,
-  write: async (descriptor, bytes) => (await promisify(fs.write)(descriptor, bytes)).bytesWritten,
+  read: (descriptor, target, position) =>
+    countOf((done) => fs.read(descriptor, target, 0, target.length, position, done)),
+  write: (descriptor, bytes) => countOf((done) => fs.write(descriptor, bytes, done)),
   fstat: (descriptor) => promisify(fs.fstat)(descriptor, BIGINT),
   stat: (path) => fs.promises.stat(path, BIGINT).catch(nullIfAbsent),
   lstat: (path) => fs.promises.lstat(path, BIGINT).catch(nullIfAbsent),
