@@ -345,13 +345,11 @@ const localTable = (items: ItemsPart | undefined, warm: WarmPart | undefined): s
   const found = IN_README.flatMap(([runBy, name]) =>
     (items?.rows ?? []).filter((row) => row.runBy === runBy).map((row) => ({ ...row, name })),
   );
-  const rows = found.map(({ name, runBy, costs: [quickest, short], fewSeconds }) => [
-    name,
-    `${figure(quickest?.processorMs ?? null)} ms`,
-    `${figure(warm?.rows.find((row) => row.runBy === runBy)?.warmMs ?? null)} ms`,
-    figure(short?.perSecond ?? null),
-    `${figure(fewSeconds)} s`,
-  ]);
+  const rows = found.map(({ name, runBy, costs: [, short], fewSeconds }) => {
+    const { earlyMs = null, warmMs = null } = warm?.rows.find((row) => row.runBy === runBy) ?? {};
+    const times = [earlyMs, warmMs].map((ms) => `${figure(ms)} ms`);
+    return [name, ...times, figure(short?.perSecond ?? null), `${figure(fewSeconds)} s`];
+  });
   const headings = [
     'two commands at once, run by',
     `processor time for one ${COMMANDS[0].name}`,
