@@ -26,6 +26,7 @@ export const EXCEPTIONS: Readonly<Record<string, TestSet>> = {
   'unit/quiescence-search': 'ci',
   'unit/shell-names': 'ci',
   'unit/shell-scripts': 'ci',
+  'unit/slow-inputs': 'ci',
 };
 
 /** This file runs as dist/test/support/sets.js. */
