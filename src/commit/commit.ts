@@ -292,7 +292,6 @@ export class CommitPath {
   async replay(timeoutMs: number, onPublished: () => void): Promise<void> {
     if (isFaultInjected('no-replay')) return;
     const { corpus, ledger, adopt } = this.#context;
-    corpus.noteDepartures?.();
     const batch: Unfinished[] = [];
     for (const entry of ledger.committing()) {
       const { item, token, record, sealed } = entry;
@@ -356,12 +355,10 @@ export class CommitPath {
     await this.#discardAll(staged);
   }
 
-  /** Neighbours share a folder, whose removals do not overlap, so each series takes a run of them. */
   async #discardAll(leases: readonly LeaseName[]): Promise<void> {
-    const length = Math.ceil(leases.length / DISCARDS_AT_ONCE);
-    const series = Array.from({ length: DISCARDS_AT_ONCE }, async (_, index) => {
-      for (const { item, token } of leases.slice(index * length, (index + 1) * length))
-        await this.#context.corpus.discard(item, token);
+    const waiting = leases.values();
+    const series = Array.from({ length: DISCARDS_AT_ONCE }, async () => {
+      for (const { item, token } of waiting) await this.#context.corpus.discard(item, token);
     });
     for (const outcome of await Promise.allSettled(series))
       if (outcome.status === 'rejected') throw outcome.reason;

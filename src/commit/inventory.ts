@@ -9,7 +9,7 @@ import type { Inventory, OutputDirectory, OutputFile } from '../ports/results.ts
 import { contentDigest } from '../records/content.ts';
 import { storeErrnoOf } from '../records/errors.ts';
 import { HOST_PATH_BYTES_MAX, OUTPUT_FILES_MAX_DEFAULT } from '../records/limits.ts';
-import { outputLayout, StageLayout } from '../records/output-layout.ts';
+import { outputLayout } from '../records/output-layout.ts';
 import { pathOfFile, RESULT_NAMES_BYTES_MAX, textOrBase64 } from '../records/result.ts';
 import { Directories, parentOf } from './directories.ts';
 import type { HashedFiles } from './hashed-files.ts';
@@ -46,14 +46,6 @@ const nameOf = ({ name, nameBytes }: Pick<TreeEntry, 'name' | 'nameBytes'>): Nam
 const recordedBytesOf = ({ name, nameBase64 = '' }: Name): number =>
   Buffer.byteLength(JSON.stringify(name)) + nameBase64.length;
 
-/** Readers recognise a link into {out} by the path that they can derive from the record. */
-const storedTarget = (target: Uint8Array, { epoch, item, token, out }: StagedAttempt): Buffer => {
-  // Latin-1 keeps every byte of a name.
-  const text = `${Buffer.from(target).toString('latin1')}/`;
-  const stored = text.replace(`/${out}/`, `/${new StageLayout(epoch).out(item, token)}/`);
-  return Buffer.from(stored.slice(0, -1), 'latin1');
-};
-
 const about = (name: string, what: string): string =>
   name === '' ? `{out} ${what}` : `${shortened(JSON.stringify(name))} in {out} ${what}`;
 
@@ -74,9 +66,8 @@ const stageLink = async (
   path: FilePath,
   attempt: StagedAttempt,
 ): Promise<Content | string> => {
-  const found = await files.readLink(path);
-  if (found === null) return 'is no longer a symbolic link';
-  const target = storedTarget(found, attempt);
+  const target = await files.readLink(path);
+  if (target === null) return 'is no longer a symbolic link';
   const sha256 = contentDigest(target);
   try {
     const links = await attempt.makeLinks();

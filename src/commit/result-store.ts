@@ -96,8 +96,8 @@ export class ResultStore implements ResultPort {
       results === 'table' ? { results: tableIn('results'), failures: tableIn('failures') } : null;
   }
 
-  stage(item: string, token: number, hasInput = false): Promise<string> {
-    return this.#stage.create(item, token, hasInput);
+  stage(item: string, token: number): Promise<string> {
+    return this.#stage.create(item, token);
   }
 
   inventory(item: string, token: number): Promise<Inventory> {
@@ -140,10 +140,6 @@ export class ResultStore implements ResultPort {
       this.#contents.place(file.path, outputLayout.file(file.sha256), file, known),
     );
     await this.#contentNames.sync();
-  }
-
-  noteDepartures(): void {
-    this.#stage.noteDepartures();
   }
 
   upgradeStage(item: string, token: number): Promise<void> {
@@ -278,7 +274,7 @@ export class ResultStore implements ResultPort {
       'a record has a reason exactly if it is of a failure',
     );
     if (stagedOf(result).length > 0) {
-      for (const file of await this.#stage.unsealedOf(result))
+      for (const file of this.#stage.unsealedOf(result))
         await this.#contents.place(file.path, outputLayout.file(file.sha256), file);
       this.#stage.notePublished(item, token);
     }

@@ -9,13 +9,11 @@ import { isFlockstepError, storeErrnoOf } from '../records/errors.ts';
 import { isMomentary } from '../records/file-failure.ts';
 import type { SpooledStreams } from '../ports/results.ts';
 import type { ContentFacts, FilePath, OutputFiles } from '../ports/output-files.ts';
-import { Batcher } from '../ports/queues.ts';
 import { failedStreamName, markIn, parseStageName, StageLayout } from '../records/output-layout.ts';
 import { stagedOf, type Result } from '../records/result.ts';
 import { Directories, parentOf } from './directories.ts';
 import { HashedFiles } from './hashed-files.ts';
 import type { StagedAttempt } from './inventory.ts';
-import { OutFolders, type OutFolder } from './out-folders.ts';
 import {
   changedOutput,
   isChangedOutput,
@@ -38,11 +36,6 @@ interface StagedFile {
 /** What this master knows of a stage, until it discards it. */
 interface KnownStage {
   readonly hashed: HashedFiles;
-  out: string;
-  /** Null unless {out} lies in a folder of this master. */
-  folder: OutFolder | null;
-  /** The directory above {out} has the sticky bit instead of a mark, and relies on its folder's. */
-  isSticky: boolean;
   /** The paths in it that flockstep has made for the command. */
   readonly made: string[];
   /** This master has put its contents into `files/`. */
@@ -64,69 +57,25 @@ export class Stage {
   readonly #files: OutputFiles;
   readonly #directories: Directories;
   readonly #layout: StageLayout;
-  readonly #folders: OutFolders;
   readonly #known = new Map<string, KnownStage>();
-  /** Attempts that end together share one look at their mark. */
-  readonly #markChecks = new Batcher<{ isThere: boolean }>(async (mark, checks) => {
-    const { kind } = await this.#files.hash(mark, 0);
-    for (const check of checks) check.isThere = kind === 'content';
-  });
 
   constructor(files: OutputFiles, layout: StageLayout) {
     this.#layout = layout;
     this.#files = files;
     this.#directories = new Directories(files);
-    this.#folders = new OutFolders(files, this.#directories, layout);
   }
 
-  /**
-   * Makes an empty {out} directory and returns its path on this host. The directory above it belongs
-   * to the attempt alone, because a command may keep files there. With `hasInput` it is the one that
-   * holds `{}`.
-   */
-  async create(item: string, token: number, hasInput: boolean): Promise<string> {
-    const known = this.#knownOf(item, token);
+  /** Makes an empty {out} directory and returns its path on this host. */
+  async create(item: string, token: number): Promise<string> {
     const attempt = this.#layout.attempt(item, token);
-    if (hasInput) await this.#inShard(attempt, () => this.#makeOut(known, attempt));
-    else await this.#repeatIfRemoved(() => this.#makeInFolder(known, item, token));
-    if (!known.isSticky) known.made.push(markIn(parentOf(known.out)));
-    known.made.push(known.out);
-    return this.#files.hostPath(known.out);
-  }
-
-  async #makeOut(known: KnownStage, parent: string): Promise<void> {
-    const sticky = known.folder !== null;
-    known.out = `${parent}/out`;
-    await this.#files.makeEmptyDirectory(parent, { sticky });
-    known.isSticky = sticky && (await this.#files.isSticky(parent));
-    if (!known.isSticky) await this.#files.touch(markIn(parent));
-    await this.#files.makeDirectory(known.out);
-  }
-
-  async #makeInFolder(known: KnownStage, item: string, token: number): Promise<void> {
-    const name = this.#layout.name(item, token);
-    // A command may have made the folder again after its removal, with its own {out}.
-    const isMarked = async ({ made, path }: OutFolder): Promise<boolean> => {
-      await made;
-      return this.#files.exists(markIn(path));
-    };
-    let folder = (known.folder ??= this.#folders.enter(name));
-    const abandon = async (): Promise<void> => {
-      known.folder = null;
-      this.#folders.close(folder);
-      await this.#folders.leave(folder, name).catch(ignoreLasting);
-    };
-    try {
-      if (!(await isMarked(folder))) {
-        await abandon();
-        folder = known.folder = this.#folders.enter(name);
-        await folder.made;
-      }
-      await this.#makeOut(known, `${folder.path}/${name}`);
-    } catch (error) {
-      await abandon();
-      throw error;
-    }
+    const out = this.#layout.out(item, token);
+    await this.#inShard(attempt, async () => {
+      await this.#files.makeEmptyDirectory(attempt);
+      await this.#files.touch(markIn(attempt));
+      await this.#files.makeDirectory(out);
+    });
+    this.#knownOf(item, token).made.push(markIn(attempt), out);
+    return this.#files.hostPath(out);
   }
 
   input(item: string, token: number): string {
@@ -141,31 +90,24 @@ export class Stage {
   }
 
   partsOf(item: string, token: number): Pick<StagedAttempt, 'out' | 'hashed' | 'makeLinks'> {
-    const { out, hashed } = this.#knownOf(item, token);
+    const { hashed } = this.#knownOf(item, token);
     const links = this.#layout.links(item, token);
     let making: Promise<void> | undefined;
     const makeLinks = async (): Promise<string> => {
       await (making ??= this.#inAttempt(item, token, () => this.#files.makeDirectory(links)));
       return links;
     };
-    return { out, hashed, makeLinks };
+    return { out: this.#layout.out(item, token), hashed, makeLinks };
   }
 
   notePublished(item: string, token: number): void {
     this.#knownOf(item, token).isPublished = true;
   }
 
-  noteDepartures(): void {
-    this.#folders.forgetListing();
-  }
-
   #knownOf(item: string, token: number): KnownStage {
     const attempt = this.#layout.attempt(item, token);
     const known = this.#known.get(attempt) ?? {
       hashed: new HashedFiles(this.#files),
-      out: this.#layout.out(item, token),
-      folder: null,
-      isSticky: false,
       made: [],
       isSealed: false,
       isPublished: false,
@@ -178,35 +120,24 @@ export class Stage {
    * A mark is checked instead of the inode number, which a new directory may get again and which
    * FUSE may change. The mark lies beside {out}, because a command may replace {out} itself.
    *
-   * A removal may reach a shared mark long after this attempt. So the directory above {out} must also
-   * have the sticky bit, which `mkdir -p` does not set. A cached status shows that, because it is this
-   * host's command that would have made the directory again.
+   * Each attempt has its own mark, because a removal would reach a shared one long after it had taken
+   * files from a command that still runs.
    */
   async isIntact(item: string, token: number): Promise<boolean> {
-    const { out, isSticky } = this.#knownOf(item, token);
-    const parent = parentOf(out);
-    const check = { isThere: false };
-    await this.#markChecks.add(markIn(isSticky ? parentOf(parent) : parent), check);
-    return check.isThere && (!isSticky || (await this.#files.isSticky(parent)));
+    const mark = markIn(this.#layout.attempt(item, token));
+    return (await this.#files.hash(mark, 0)).kind === 'content';
   }
 
-  /** A user or `gc` may have removed the directories that `step` needs. */
-  async #repeatIfRemoved(step: () => Promise<void>): Promise<void> {
+  /** Runs `step` when the parent of `attempt` exists, which a user or `gc` may have removed. */
+  async #inShard(attempt: string, step: () => Promise<void>): Promise<void> {
     for (let creations = 1; ; creations++)
       try {
+        await this.#directories.make(parentOf(attempt));
         return await step();
       } catch (error) {
         if (storeErrnoOf(error) !== 'ENOENT' || creations === CREATIONS_MAX) throw error;
         this.#directories.forget();
       }
-  }
-
-  /** Runs `step` when the parent of `attempt` exists. */
-  #inShard(attempt: string, step: () => Promise<void>): Promise<void> {
-    return this.#repeatIfRemoved(async () => {
-      await this.#directories.make(parentOf(attempt));
-      await step();
-    });
   }
 
   /** Runs `step` when the attempt has its directory. */
@@ -244,7 +175,7 @@ export class Stage {
   ): Promise<void> {
     const known = this.#knownOf(result.item, result.token);
     const { hashed } = known;
-    const staged = stagedOf(result, known.out);
+    const staged = stagedOf(result);
     try {
       await this.#syncFiles(
         staged.map(({ path }) => path),
@@ -266,11 +197,8 @@ export class Stage {
   }
 
   /** The contents of a result that another master has sealed, with the paths that they had in its stage. */
-  async unsealedOf(result: Result): Promise<StagedFile[]> {
-    if (this.#knownOf(result.item, result.token).isSealed) return [];
-    const found = await this.#folders.find(result.item);
-    const parent = found.find(({ token }) => token === result.token)?.path;
-    return stagedOf(result, parent === undefined ? undefined : `${parent}/out`);
+  unsealedOf(result: Result): StagedFile[] {
+    return this.#knownOf(result.item, result.token).isSealed ? [] : stagedOf(result);
   }
 
   /** Durably stages a record that the ledger does not hold. */
@@ -314,23 +242,15 @@ export class Stage {
    */
   async discard(item: string, token: number, keep?: StreamKeeper): Promise<void> {
     const attempt = this.#layout.attempt(item, token);
-    const { out, folder, made, hashed, isPublished } = this.#knownOf(item, token);
-    const expected = [...made, ...hashed.paths];
+    const { made, hashed, isPublished } = this.#knownOf(item, token);
     const remove = async (stage: string): Promise<void> => {
       if (keep !== undefined && !(stage === attempt && isPublished))
         await this.#keepStreams(stage, keep);
-      await this.#files.removeTree(stage, stage === attempt ? expected : []);
+      await this.#files.removeTree(stage, stage === attempt ? [...made, ...hashed.paths] : []);
     };
-    if (folder !== null) {
-      await this.#files.removeTree(parentOf(out), expected).catch(ignoreLasting);
-      await this.#folders.leave(folder, this.#layout.name(item, token)).catch(ignoreLasting);
-    }
-    if (token > 1 || made.length === 0) {
-      for (const stage of await this.#stagesUpTo(item, token))
-        await remove(stage).catch(ignoreLasting);
-      for (const found of await this.#folders.find(item))
-        if (found.token <= token) await this.#folders.removeFound(found).catch(ignoreLasting);
-    } else if (await this.#files.isDirectory(attempt)) await remove(attempt).catch(ignoreLasting);
+    const isOnlyStage = token === 1 && made.length > 0;
+    for (const stage of isOnlyStage ? [attempt] : await this.#stagesUpTo(item, token))
+      await remove(stage).catch(ignoreLasting);
     this.#known.delete(attempt);
   }
 

@@ -48,9 +48,6 @@ const withDescriptor = limitTo(256);
 /** A copy takes a sync slot only for its sync, so that a large one holds up no other result. */
 const withCopySlot = limitTo(16);
 
-/** Node's constants lack S_ISVTX. */
-const STICKY_BIT = 0o1000;
-
 const WRITE_FLAGS = constants.O_WRONLY | constants.O_NOFOLLOW;
 
 /** Up to this size, a file is read while it is open for its sync, which holds a slot meanwhile. */
@@ -145,9 +142,9 @@ const removePartial = async (path: string, bytes: Uint8Array): Promise<void> => 
 };
 
 /** Most directories are new, and asking first would cost a request. The caller handles all other cases. */
-const makesNewDirectory = async (path: string, mode = DIRECTORY_MODE): Promise<boolean> => {
+const makesNewDirectory = async (path: string): Promise<boolean> => {
   try {
-    await callsFor(path).mkdir(path, mode);
+    await callsFor(path).mkdir(path, DIRECTORY_MODE);
     return true;
   } catch {
     return false;
@@ -266,17 +263,11 @@ export class RealOutputFiles implements OutputFiles {
       await makeDirectoryOnce(this.hostPath(path));
   }
 
-  async makeEmptyDirectory(path: string, { sticky = false } = {}): Promise<void> {
+  async makeEmptyDirectory(path: string): Promise<void> {
     await yieldIfDue();
-    const mode = DIRECTORY_MODE | (sticky ? STICKY_BIT : 0);
-    if (await makesNewDirectory(this.hostPath(path), mode)) return;
+    if (await makesNewDirectory(this.hostPath(path))) return;
     await this.removeTree(path);
     await makeDirectoryOnce(this.hostPath(path));
-  }
-
-  async isSticky(path: string): Promise<boolean> {
-    const status = await statusOf(this.hostPath(path));
-    return status?.isDirectory() === true && (Number(status.mode) & STICKY_BIT) !== 0;
   }
 
   async touch(path: string): Promise<void> {

@@ -8,8 +8,8 @@
  *   this token, leased                    goes once this process has revoked the lease
  *   this token otherwise, or a higher     goes
  *
- * The stages of other jobs stay, unless this directory has retired them. A master's folder goes
- * after the last {out} in it.
+ * The stages of other jobs stay, unless this directory has retired them. A marked folder of stages,
+ * as one release makes them, goes after the last stage in it.
  */
 import { basename, dirname } from 'node:path';
 import { hasEnded } from '../members/rules/register.ts';

@@ -94,13 +94,8 @@ export interface OutputFiles {
 
   /** The parent must exist. An existing directory is fine; anything else throws E_DIRECTORY. */
   makeDirectory(path: string): Promise<void>;
-  /**
-   * Like `makeDirectory`, but removes whatever has the name. `sticky` asks for the sticky bit, if that
-   * takes no further request. Not every file system keeps it.
-   */
-  makeEmptyDirectory(path: string, options?: { readonly sticky: boolean }): Promise<void>;
-  /** Whether `path` is a directory with the sticky bit. A client may answer from its cache. */
-  isSticky(path: string): Promise<boolean>;
+  /** Like `makeDirectory`, but removes whatever has the name. */
+  makeEmptyDirectory(path: string): Promise<void>;
   /** Creates an empty file unless the name exists. Syncs nothing. */
   touch(path: string): Promise<void>;
   /** Writes a new file and syncs its data. False when the name is taken. */

@@ -6,11 +6,10 @@
  *   failures/<2 hex>/<item>.json   the last attempt of a failed item
  *   history/<2 hex>/…              earlier results of items that were run again
  *   files/<2 hex>/<sha256>         output files, named by content
- *   .flockstep-stage/<job>-<16 hex>/   a folder of one master; <job> is 12 hex of the epoch:
- *     <item>-<token>.<job>/out/    the {out} directory of one attempt
- *     made                         an empty file that shows that the master made the folder
- *   .flockstep-stage/<2 hex>/<item>-<token>.<job>/   the rest of an attempt's stage, if it has any:
- *     in/, out/, made              of a step: its `{}`, its {out} and its own mark
+ *   .flockstep-stage/<2 hex>/<item>-<token>.<12 hex of the epoch>/   the stage of one attempt:
+ *     out/                         its {out} directory
+ *     in/                          the directory `{}` of a step
+ *     made                         an empty file that shows that the master made the stage
  *     links/<sha256>               the targets of the symbolic links in {out}
  *     stdout, stderr               spooled output
  *     result.json                  a sealed record that is too large for the ledger
@@ -69,8 +68,8 @@ export interface StoredResults {
 export interface ResultPort {
   /** Null if the results go into tables. */
   stored?(): StoredResults | null;
-  /** Creates the private {out} directory of one attempt. With `hasInput`, the stage has room for `{}`. */
-  stage(item: string, token: number, hasInput?: boolean): Promise<string>;
+  /** Creates the private {out} directory of one attempt. */
+  stage(item: string, token: number): Promise<string>;
   /**
    * Hashes the files in {out} and sorts them by name. Follows no symbolic link. Refuses special
    * files and outputs over the budget.
@@ -96,8 +95,6 @@ export interface ResultPort {
     record: Uint8Array,
     isHeld?: boolean,
   ): Promise<void>;
-  /** Says that masters may have left since the last call, whose stages `discard` must find too. */
-  noteDepartures?(): void;
   /** Gives a stage of formats 1 to 4 its present name, so that its result can be published. */
   upgradeStage?(item: string, token: number): Promise<void>;
   /**

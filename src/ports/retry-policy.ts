@@ -237,7 +237,6 @@ const CORPUS_METHODS: Retryable<CorpusPort> = {
   spool: true,
   spooled: true,
   seal: true,
-  noteDepartures: false,
   upgradeStage: true,
   // The commit path retries these itself, because each try needs a valid proof.
   publish: false,

@@ -5,7 +5,7 @@ export const PRINT_DIRECTORY = `${STAGE_DIRECTORY}/print`;
 /** Holds the results that `--with` gives to commands, once for each master. */
 export const SHARED_DIRECTORY = `${STAGE_DIRECTORY}/with`;
 
-/** Whether a name in the directory of stages is a folder in which a master makes {out} directories. */
+/** Whether a name in the directory of stages is a folder of stages with a mark, as one release makes them. */
 export const isOutFolder = (name: string): boolean => /^[0-9a-f]{12}-[0-9a-f]{16}$/.test(name);
 
 /** An empty file that only a master makes, so a directory that someone has made again lacks it. */
@@ -58,24 +58,14 @@ export class StageLayout {
     return this.owner === '' ? `${item}-${token}` : `${item}-${token}.${this.owner}`;
   }
 
-  /** The part of a stage that any process can find by its name. Most attempts need none. */
   attempt(item: string, token: number): string {
     return `${STAGE_DIRECTORY}/${item.slice(0, 2)}/${this.name(item, token)}`;
-  }
-
-  /** An {out} in it lies as deep as `out`, so a relative link leads to the same place from both. */
-  outFolder(random: string): string {
-    return `${STAGE_DIRECTORY}/${this.owner}-${random}`;
   }
 
   shared(random: string): string {
     return `${SHARED_DIRECTORY}/${this.owner}-${random}`;
   }
 
-  /**
-   * The {out} of a step, and of every attempt of earlier releases. The stored target of a link calls
-   * {out} by this path, wherever it was.
-   */
   out(item: string, token: number): string {
     return `${this.attempt(item, token)}/out`;
   }

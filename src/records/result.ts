@@ -145,10 +145,10 @@ export const pathOfFile = (
 /** The contents that a result names, with their paths in its attempt's stage. */
 export const stagedOf = (
   result: Result,
-  out = new StageLayout(result.epoch).out(result.item, result.token),
 ): { path: string | Buffer; sha256: string; bytes: number }[] => {
   const { epoch, item, token, files } = result;
   const stages = new StageLayout(epoch);
+  const out = stages.out(item, token);
   return [
     ...files.map((file) => ({
       path:

@@ -1,17 +1,10 @@
 /** Removes the empty directories that the stages of a finished job have left. */
-import { basename, join } from 'node:path';
-import { isDirectoryAt, removeEmptyDirectory, unlinkQuietlySync } from '../fs/durable.ts';
+import { join } from 'node:path';
+import { isDirectoryAt, removeEmptyDirectory } from '../fs/durable.ts';
 import { callsFor } from '../fs/file-calls.ts';
 import { listNames } from '../fs/read.ts';
 import { isFlockstepError } from '../records/errors.ts';
-import { isOutFolder, markIn, STAGE_DIRECTORY } from '../records/output-layout.ts';
-
-/** A master that has died leaves the marks of its folders. */
-const removeLoneMark = (folder: string): void => {
-  const mark = markIn(folder);
-  if (isDirectoryAt(folder) && listNames(folder)?.every((name) => name === basename(mark)) === true)
-    unlinkQuietlySync(mark);
-};
+import { STAGE_DIRECTORY } from '../records/output-layout.ts';
 
 /** A master of another run that needs one of them makes it again (commit/stage.ts). */
 export const removeEmptyStages = async (output: string): Promise<void> => {
@@ -19,7 +12,6 @@ export const removeEmptyStages = async (output: string): Promise<void> => {
   try {
     if (!isDirectoryAt(root)) return;
     const names = listNames(root) ?? [];
-    for (const name of names.filter(isOutFolder)) removeLoneMark(join(root, name));
     const { rmdir } = callsFor(root);
     await Promise.allSettled(names.map((name) => rmdir(join(root, name))));
     removeEmptyDirectory(root);

@@ -25,8 +25,6 @@ const ANY_SIZE = Number.MAX_SAFE_INTEGER;
 
 /** Shared by all processes, as the kernel's state of a file is. */
 const syncFailed = new WeakSet<Node>();
-/** Simulated directories have no mode. */
-const stickyNodes = new WeakSet<Node>();
 
 /**
  * Reads after fresh listings, because a name that was looked up too early must not stay absent. The
@@ -137,16 +135,9 @@ export class SimulatedOutputFiles implements OutputFiles {
     });
   }
 
-  async makeEmptyDirectory(path: string, { sticky = false } = {}): Promise<void> {
+  async makeEmptyDirectory(path: string): Promise<void> {
     await this.removeTree(path);
     await this.makeDirectory(path);
-    const node = this.#truth(path);
-    if (sticky && node !== null) stickyNodes.add(node);
-  }
-
-  async isSticky(path: string): Promise<boolean> {
-    const node = this.#truth(path);
-    return node !== null && stickyNodes.has(node);
   }
 
   async touch(path: string): Promise<void> {

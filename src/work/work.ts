@@ -527,8 +527,7 @@ export class Work {
       this.tick();
       return this.awaitContent(lease);
     }
-    const hasInput = lease.from !== undefined;
-    const out = workload.stagesOut ? await corpus.stage(lease.item, lease.token, hasInput) : null;
+    const out = workload.stagesOut ? await corpus.stage(lease.item, lease.token) : null;
     const isOver = (): boolean => this.draining || this.context.ledger.wasRevoked(lease);
     const laidOut = (lease.from ?? options.shared) && (await corpus.layOut?.(lease, isOver));
     const input = { ...opened, ...laidOut };

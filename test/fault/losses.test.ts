@@ -11,11 +11,11 @@
  */
 import assert from 'node:assert/strict';
 import { rmSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { after, describe, it } from 'node:test';
 import { buildShim, shimMissing } from '../../src/testing/faults/index.ts';
 import { judge } from '../support/losses/judge.ts';
-import { FAILING_SYNCS, jobs } from '../support/losses/jobs.ts';
+import { FAILING_SYNCS, jobs, keptNames } from '../support/losses/jobs.ts';
 import { strikeOne } from '../support/losses/one-master.ts';
 import { hasFailedSync, makeScratch, recordJob, type Recording } from '../support/losses/record.ts';
 import {
@@ -101,6 +101,16 @@ describe('all masters at once', { skip: !isTraceable() && 'strace traces nothing
         rmSync(scratch, { recursive: true, force: true });
       }
     });
+
+  it('flat files and an unlisted {out} keep their names at any call after they were told', async () => {
+    const cases = casesOf(await recordJob(keptNames), LOSSES, SEED);
+    assert.equal(Math.max(...cases.map(({ crash }) => crash.told.items.size)), 2);
+    for (const { crash, last, loss } of cases) {
+      const names = [...crash.left.keys()].map((path) => basename(path));
+      const missing = [...crash.told.items].filter((name) => !names.includes(name));
+      assert.deepEqual(missing, [], `after ${last}, with the loss ${loss}`);
+    }
+  });
 });
 
 const failingSyncs: readonly (readonly [job: string, step: string])[] = isLong

@@ -5,7 +5,6 @@
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { isOutFolder } from '../../src/records/output-layout.ts';
 import type { CollectionOptions } from '../../src/gc/collection.ts';
 import type { CollectionPorts } from '../../src/gc/plan.ts';
 import { auditDirectory } from '../../src/job/audit.ts';
@@ -98,10 +97,9 @@ const startStalledGc = async (
 
 const stages = ({ files }: SimulatedWorld): string[] => {
   const root = `${OUTPUT_ROOT}/.flockstep-stage`;
-  const namesIn = (path: string): string[] => files.pristineNames(`${root}/${path}`) ?? [];
-  const names = files.pristineNames(root) ?? [];
-  const outs = names.filter(isOutFolder).flatMap((name) => [...namesIn(name).toSorted(), name]);
-  return [...outs, ...names.filter((name) => !isOutFolder(name)).flatMap(namesIn)];
+  return (files.pristineNames(root) ?? []).flatMap(
+    (fan) => files.pristineNames(`${root}/${fan}`) ?? [],
+  );
 };
 
 const shared = ({ files }: SimulatedWorld, folder: string): string[] =>

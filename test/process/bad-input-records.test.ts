@@ -358,7 +358,7 @@ const makeCommitting = async (t: TestContext): Promise<{ ground: Ground; sealed:
   );
   rmSync(results);
   const stage = join(ground.output, '.flockstep-stage');
-  const fan = onlyNameIn(stage, (names) => names.find((name) => name.length === 2));
+  const fan = onlyNameIn(stage, ([first]) => first);
   const sealed = join(
     onlyNameIn(fan, ([first]) => first),
     'result.json',

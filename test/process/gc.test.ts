@@ -136,7 +136,7 @@ test('a master that stalls beyond the TTL of its job runs the item again, and it
   running.child.kill('SIGCONT');
   assert.equal(collected.status, 0, collected.stderr);
   assert.equal(clock.now(), 8_000, 'it waits for the TTL of the job');
-  assert.deepEqual(stages, [], 'the stage is gone, with its folder');
+  assert.equal(stages.length, 1, 'only the folder of the stage is left');
   const leases = await command(['leases', 'list', ground.output, '--json']);
   assert.doesNotMatch(leases.stdout, /"token": ?1\b/, 'the lease was revoked');
   writeFileSync(go, '');

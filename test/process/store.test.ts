@@ -165,11 +165,11 @@ test('gc keeps the contents of a committing item, which needs no stage, and free
   const script = `echo {} >>ran; ${WRITE}`;
   sh('mkdir o; echo in the way >o/results');
   await expect(69, 'run --output o SCRIPT ::: ann', script);
-  sh('rm -r o/results o/.flockstep-stage/*-*');
+  sh('rm -r o/results o/.flockstep-stage/*');
   sh(`mkdir -p o/files/00; echo uncommitted >o/files/00/${'0'.repeat(64)}`);
   // Another job may be about to commit that content.
   const other = 'f'.repeat(12);
-  sh(`mkdir -p o/.flockstep-stage/${other}-${'1'.repeat(16)}/${'a'.repeat(64)}-1.${other}`);
+  sh(`mkdir -p o/.flockstep-stage/aa/${'a'.repeat(64)}-1.${other}`);
   assert.match((await expect(69, 'gc o --replaced --yes')).stderr, /another job may be running/);
   sh('rm -r o/.flockstep-stage');
   await expect(0, 'gc o --replaced --files --yes');
@@ -177,6 +177,17 @@ test('gc keeps the contents of a committing item, which needs no stage, and free
   await expect(0, 'run --output o SCRIPT ::: ann', script);
   await expect(0, 'verify o --contents');
   assert.equal(sh('cat ran o/files/*/*'), 'ann\nann');
+});
+
+test('gc removes the marked folders in which one release keeps its stages', async (context) => {
+  const { expect, sh } = project(context);
+  await expect(0, 'run --output o SCRIPT ::: ann', WRITE);
+  const { epoch, item } = JSON.parse(sh('cat o/results/*/*')) as { epoch: string; item: string };
+  const owner = epoch.slice(0, 12);
+  const folder = `o/.flockstep-stage/${owner}-${'1'.repeat(16)}`;
+  sh(`mkdir -p ${folder}/${item}-1.${owner}/out; touch ${folder}/made`);
+  await expect(0, 'gc o --yes');
+  assert.equal(sh('find o -path "o/.flockstep-stage/*"'), '');
 });
 
 test('only a success on the same input replaces a result', async (context) => {

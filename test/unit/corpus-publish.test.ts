@@ -82,7 +82,7 @@ const sealed = async (corpus: RealCorpus, token: number, contents: Contents, std
 
 /** Like `sealed`, as earlier releases did it: the contents are only in the attempt's directory. */
 const onlyStaged = async (corpus: RealCorpus, token: number, contents: Contents) => {
-  const out = await corpus.stage(ITEM, token, true);
+  const out = await corpus.stage(ITEM, token);
   const files = await listed(corpus, out, token, contents);
   const record = recordOf(token, files);
   writeFileSync(join(out, '../result.json'), record);
@@ -177,10 +177,10 @@ test('every crash point in the publication of staged contents is replayed by ano
 });
 
 test('another master publishes a sealed result without its {out}, or without its stored file', async (t) => {
-  for (const lost of ['stage', 'stored file']) {
+  for (const lost of ['{out}', 'stored file']) {
     const { master, at } = setUp(t);
     const { digest, out } = await sealed(master(), 1, { x: 'one' });
-    rmSync(lost === 'stage' ? dirname(out) : at.file('one'), { recursive: true });
+    rmSync(lost === '{out}' ? out : at.file('one'), { recursive: true });
     assert.equal(await master().publish(ITEM, 1, digest), 'published', lost);
     assert.equal(readFileSync(at.file('one'), 'utf8'), 'one', lost);
   }
@@ -413,60 +413,30 @@ test('discarding follows no link that has replaced {out}, and removes what came 
 });
 
 test('discarding an attempt takes the earlier ones of its item with it, and no later one', async (t) => {
-  for (const hasInput of [false, true]) {
-    const { master } = setUp(t);
-    const corpus = master();
-    const outs = [];
-    for (const token of [2, 9, 10, 11])
-      outs.push(await (token === 9 ? master() : corpus).stage(ITEM, token, hasInput));
-    outs.push(await corpus.stage(`ab${'0'.repeat(62)}`, 1, hasInput));
-    await corpus.discard(ITEM, 10);
-    assert.deepEqual(outs.map(existsSync), [false, false, false, true, true]);
-  }
-});
-
-test('the {out} of a master that has departed since the last listing is discarded too', async (t) => {
   const { master } = setUp(t);
   const corpus = master();
-  await corpus.discard(ITEM, 1);
-  const out = await master().stage(ITEM, 2);
-  corpus.noteDepartures();
-  await corpus.discard(ITEM, 3);
-  assert.ok(!existsSync(dirname(dirname(out))));
+  const outs = [];
+  for (const token of [2, 9, 10, 11])
+    outs.push(await (token === 9 ? master() : corpus).stage(ITEM, token));
+  outs.push(await corpus.stage(`ab${'0'.repeat(62)}`, 1));
+  await corpus.discard(ITEM, 10);
+  assert.deepEqual(outs.map(existsSync), [false, false, false, true, true]);
 });
 
 test('a fresh stage is empty whatever stood there', async (t) => {
-  for (const hasInput of [false, true]) {
-    const { root, master } = setUp(t);
-    const corpus = master();
-    const stage = (): Promise<string> => corpus.stage(ITEM, 1, hasInput);
-    const out = await stage();
-    writeFileSync(join(out, 'old'), 'old');
-    assert.deepEqual(readdirSync(await stage()), []);
-    const own = dirname(out);
-    rmSync(own, { recursive: true });
-    writeFileSync(join(root, 'kept'), 'kept');
-    symlinkSync(root, own);
-    assert.deepEqual(readdirSync(await stage()), []);
-    assert.ok(lstatSync(own).isDirectory());
-    assert.equal(readFileSync(join(root, 'kept'), 'utf8'), 'kept');
-  }
-});
-
-test('attempts share folders but no directory above {out}, and a folder goes with its last attempt', async (t) => {
-  const { master, output } = setUp(t);
+  const { root, master } = setUp(t);
   const corpus = master();
-  const items = Array.from({ length: 130 }, (_, index) => sha256(String(index)));
-  const outs = await Promise.all(items.map((item) => corpus.stage(item, 1)));
-  const parents = outs.map(dirname);
-  assert.deepEqual([new Set(parents).size, new Set(parents.map(dirname)).size], [130, 3]);
-  for (const out of outs) writeFileSync(`${out}.log`, '');
-  for (const item of items.slice(1)) await corpus.discard(item, 1);
-  assert.deepEqual(parents.filter(existsSync), parents.slice(0, 1));
-  const folders = (): string[] => readdirSync(join(output, '.flockstep-stage'));
-  assert.deepEqual([folders().length, await corpus.isStageIntact(sha256('0'), 1)], [1, true]);
-  await corpus.discard(sha256('0'), 1);
-  assert.deepEqual(folders(), []);
+  const stage = (): Promise<string> => corpus.stage(ITEM, 1);
+  const out = await stage();
+  writeFileSync(join(out, 'old'), 'old');
+  assert.deepEqual(readdirSync(await stage()), []);
+  const own = dirname(out);
+  rmSync(own, { recursive: true });
+  writeFileSync(join(root, 'kept'), 'kept');
+  symlinkSync(root, own);
+  assert.deepEqual(readdirSync(await stage()), []);
+  assert.ok(lstatSync(own).isDirectory());
+  assert.equal(readFileSync(join(root, 'kept'), 'utf8'), 'kept');
 });
 
 test('a removed stage is not intact after its command has made {out} again, and a later one is', async (t) => {
@@ -480,23 +450,18 @@ test('a removed stage is not intact after its command has made {out} again, and 
   assert.deepEqual(await Promise.all(intact), [false, true]);
 });
 
-for (const keepsBit of [true, false])
-  test(`a removal is noticed before it reaches a shared mark, ${keepsBit ? 'with' : 'without'} sticky bits`, async (t) => {
-    if (!keepsBit) t.mock.method(RealOutputFiles.prototype, 'isSticky', async () => false);
-    const corpus = setUp(t).master();
-    const items = [ITEM, sha256('replaces its {out}')];
-    const [purged = '', replaced = ''] = await Promise.all(items.map((id) => corpus.stage(id, 1)));
-    assert.deepEqual(readdirSync(dirname(purged)), keepsBit ? ['out'] : ['made', 'out']);
-    for (const path of [dirname(purged), replaced]) rmSync(path, { recursive: true });
-    for (const out of [purged, replaced]) mkdirSync(out, { recursive: true });
-    const intact = items.map((item) => corpus.isStageIntact(item, 1));
-    assert.deepEqual(await Promise.all(intact), [false, true]);
-  });
-
-test('a removal that a busy command has kept from its {out} is noticed by the shared mark', async (t) => {
+test('a removal is noticed as soon as it has passed one attempt, also if that is busy', async (t) => {
   const corpus = setUp(t).master();
-  rmSync(join(await corpus.stage(ITEM, 1), '../../made'));
-  assert.equal(await corpus.isStageIntact(ITEM, 1), false);
+  const items = [ITEM, sha256('keeps writing'), sha256('replaces its {out}')];
+  const outs = await Promise.all(items.map((item) => corpus.stage(item, 1)));
+  const [purged = '', busy = '', replaced = ''] = outs;
+  // A removal cannot take the directory of a command that keeps writing, only the files around it.
+  const besideBusy = readdirSync(dirname(busy)).filter((name) => name !== 'out');
+  for (const name of besideBusy) rmSync(join(dirname(busy), name));
+  for (const path of [dirname(purged), replaced]) rmSync(path, { recursive: true });
+  for (const out of [purged, replaced]) mkdirSync(out, { recursive: true });
+  const intact = items.map((item) => corpus.isStageIntact(item, 1));
+  assert.deepEqual(await Promise.all(intact), [false, false, true]);
 });
 
 test('a link into {out} is stored with the path that readers derive from the record', async (t) => {

@@ -138,6 +138,9 @@ export const jobs: readonly Job[] = [
   job('upgraded', [[asReleased, ...run('one')], run('one')], { inputs: ['files-1'] }),
 ];
 
+/** A program that is not resumed: it is judged by the names that a crash leaves. */
+export const keptNames: Job = job('kept-names', [[resolve(import.meta.dirname, 'kept-names.js')]]);
+
 /** What there is before the first run. */
 export const layOut = (job: Job, directory: string): void => {
   mkdirSync(join(directory, 'in'), { recursive: true });
