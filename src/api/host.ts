@@ -471,6 +471,7 @@ export const openHost = async (
           job: epoch,
           command: options.command,
           placeholder: options.placeholder,
+          workdir: options.workdir,
           ...host.equipment,
         },
       }),

@@ -1,6 +1,7 @@
 /** Opens the values of a job, and checks them and the columns of a step before anything is stored. */
 import { resolve } from 'node:path';
 import { shellSyntaxWarner } from '../command/expansion.ts';
+import { textsWithColumns } from '../command/template.ts';
 import { hashFile } from '../fs/content.ts';
 import { cachedStatus } from '../fs/file-stamp.ts';
 import { copyOf } from '../inputs/copies.ts';
@@ -22,8 +23,7 @@ export const checkedValues = async (
   step: Step | null,
 ): Promise<Values | null> => {
   const common = {
-    // With a chosen placeholder, braces name no column.
-    command: options.placeholder === undefined ? options.command : [],
+    command: textsWithColumns(options),
     shared: Object.keys(options.shared ?? {}),
     remark: (text: string) => log.info({ isForPeople: true }, text),
     copies,

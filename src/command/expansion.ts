@@ -27,7 +27,15 @@ import { valuesOf, variablesOf } from '../records/items/values.ts';
 import { shortened } from '../words/error-text.ts';
 import { holdsSyntax, limitAgainst, quoted, type Limit, type Place } from './shell/quoting.ts';
 import { bytesOfText, escapeRawBytes, hasRawBytes } from '../words/bytes.ts';
-import { parseCommand, slotsIn, type Argument, type CommandSource, type Slot } from './template.ts';
+import { continuesPath, fromHere, isRelativePath } from './working-directory.ts';
+import {
+  parseCommand,
+  parseWorkdir,
+  slotsIn,
+  type Argument,
+  type CommandSource,
+  type Slot,
+} from './template.ts';
 import { refuseUsage } from '../records/errors.ts';
 
 export interface CommandValues {
@@ -128,7 +136,7 @@ export const programVaries = (source: CommandSource): boolean =>
 
 /** True if the command has the placeholder `{word}`. */
 const uses = (source: CommandSource, word: string): boolean =>
-  slotsIn(parseCommand(source)).some((slot) => slot.word === word);
+  slotsIn([...parseCommand(source), ...parseWorkdir(source)]).some((slot) => slot.word === word);
 
 const mentions = ({ command }: CommandSource, variable: RegExp): boolean =>
   command.some((argument) => variable.test(argument));
@@ -180,8 +188,12 @@ const VALUE_BYTES_SHOWN = 80;
 const safeForm = (placeholder: string): string =>
   `pass it as an argument: sh -c '… "$1" …' sh ${placeholder}`;
 
-/** The program and its arguments for one item, or the reason why the item must not run. */
-export type Expansion = { readonly argv: string[] } | { readonly refusal: string };
+/**
+ * The program and its arguments for one item, or the reason why the item must not run. `directory`
+ * is the expanded `--workdir`, which may be relative to where the user stands.
+ */
+export type Expansion =
+  { readonly argv: string[]; readonly directory?: string } | { readonly refusal: string };
 
 const isValue = ({ word }: Slot, values: CommandValues): boolean =>
   !DIRECTORIES.includes(word) &&
@@ -216,26 +228,60 @@ const inScript = (
   return words.join(' ');
 };
 
+/** The values for a command that starts in another directory. */
+export const withAbsolutePaths = (values: CommandValues, namesFile: NamesFile): CommandValues => {
+  const absolute = (text: string): string =>
+    isRelativePath(text, namesFile) ? fromHere(text) : text;
+  const parameters = values.parameters?.map((each) => ({ ...each, value: absolute(each.value) }));
+  return { ...values, path: absolute(values.path), ...(parameters && { parameters }) };
+};
+
+const textOf = (parts: Argument, values: CommandValues): string =>
+  parts
+    .map((part) =>
+      typeof part === 'string' ? part : (replacementOf(part.word, values)?.join(' ') ?? part.text),
+    )
+    .join('');
+
+/** Whether `{}` or a whole column occurs, so that the command needs no argument for its item. */
+const namesItem = (parts: Argument, { parameters }: CommandValues): boolean =>
+  slotsIn([parts]).some(
+    ({ word }) => word === '' || valuesOf(parameters).some(({ name }) => name === word),
+  );
+
+const inDirectory = ([program = '', ...rest]: readonly string[], directory: string): Expansion =>
+  directory === ''
+    ? { refusal: 'not run: its --workdir is empty' }
+    : { argv: [program.includes('/') ? fromHere(program) : program, ...rest], directory };
+
 /** Parses a command, and returns the function that expands it for an item. */
 export const commandExpander = (
   source: CommandSource,
   namesFile: NamesFile = () => false,
 ): ((values: CommandValues) => Expansion) => {
   const parsed = parseCommand(source);
+  const [workdir] = parseWorkdir(source);
   return (given) => {
-    const values = source.shared && !given.shared ? { ...given, shared: source.shared } : given;
+    const typed = source.shared && !given.shared ? { ...given, shared: source.shared } : given;
+    const absolute = workdir === undefined ? typed : withAbsolutePaths(typed, namesFile);
     const argv: string[] = [];
-    let isNamed = false;
+    let isNamed = workdir !== undefined && namesItem(workdir, typed);
     for (const parts of parsed) {
       let words = [''];
       for (const part of parts) {
+        const isScript = typeof part !== 'string' && part.place !== null && parts.length === 1;
+        const staysTyped = absolute === typed || isScript || continuesPath(words[0] ?? '');
+        const values = staysTyped ? typed : absolute;
         const texts = typeof part === 'string' ? undefined : replacementOf(part.word, values);
         isNamed ||= texts !== undefined;
         if (typeof part === 'string') words[0] += part;
         else if (texts === undefined) words[0] += part.text;
         else if (part.place !== null && (parts.length > 1 || !isValue(part, values))) {
-          const isPath = (at: number): boolean =>
-            !isValue(part, values) || namesFile(wholeValuesOf(part.word, values)[at] ?? '');
+          const isPath = (at: number): boolean => {
+            if (!isValue(part, values)) return true;
+            const whole = wholeValuesOf(part.word, typed)[at] ?? '';
+            return (!staysTyped && isRelativePath(whole, namesFile)) || namesFile(whole);
+          };
           const text = inScript(texts, part, part.place, isPath);
           if (typeof text !== 'string') return { refusal: refusalOf(part, text) };
           words[0] += text;
@@ -244,7 +290,8 @@ export const commandExpander = (
       }
       argv.push(...words);
     }
-    return { argv: isNamed ? argv : [...argv, ...textsOf(values)] };
+    if (!isNamed) argv.push(...textsOf(absolute));
+    return workdir === undefined ? { argv } : inDirectory(argv, textOf(workdir, typed));
   };
 };
 
@@ -317,6 +364,13 @@ const shellWord = (word: string): string => {
 
 /** Quotes a command as one shell line. */
 export const shellLine = (argv: readonly string[]): string => argv.map(shellWord).join(' ');
+
+/** Puts the change to a command's working directory before its shell line. */
+export const lineIn = (directory: string | undefined, line: string): string => {
+  if (directory === undefined) return line;
+  const path = shellWord(fromHere(directory));
+  return `(mkdir -p ${path} && cd ${path} && ${line})`;
+};
 
 /** The variables that a command gets in addition to the master's environment. */
 export const commandEnvironment = (

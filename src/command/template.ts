@@ -13,6 +13,8 @@ export interface CommandSource {
   readonly placeholder?: string | undefined;
   /** The absolute path for each name of `--with`. */
   readonly shared?: Readonly<Record<string, string>> | undefined;
+  /** The directory in which the command starts, with placeholders. */
+  readonly workdir?: string | undefined;
 }
 
 /** Braces that are a placeholder if the item has a value for their word. */
@@ -75,12 +77,26 @@ export const parseCommand = (source: CommandSource): Argument[] => {
   });
 };
 
+/** Empty without `--workdir`. */
+export const parseWorkdir = ({ workdir, placeholder }: CommandSource): Argument[] =>
+  workdir === undefined ? [] : [split(workdir, placeholder)];
+
+/** The texts in which braces may name columns. */
+export const textsWithColumns = ({ command, placeholder, workdir }: CommandSource): string[] =>
+  placeholder === undefined ? [...command, ...(workdir === undefined ? [] : [workdir])] : [];
+
 export const slotsIn = (parsed: readonly Argument[]): Slot[] =>
   parsed.flat().filter((part) => typeof part !== 'string');
 
 /**
- * The words that identify a command, for rounds and among masters. Without a chosen placeholder
+ * The words that identify a command, for rounds and among masters. Without these options
  * they are the command itself, as stored jobs have it.
  */
-export const commandIdentity = ({ command, placeholder }: CommandSource): readonly string[] =>
-  placeholder === undefined ? command : ['-I', placeholder, '--', ...command];
+export const commandIdentity = (source: CommandSource): readonly string[] => {
+  const { command, placeholder, workdir } = source;
+  const options = [
+    ...(placeholder === undefined ? [] : ['-I', placeholder]),
+    ...(workdir === undefined ? [] : ['--workdir', workdir]),
+  ];
+  return options.length === 0 ? command : [...options, '--', ...command];
+};

@@ -66,7 +66,7 @@ type OptionFor<T> = {
   [Key in keyof MasterOptions]-?: [T] extends [MasterOptions[Key]] ? Key : never;
 }[keyof MasterOptions];
 
-type OptionsOfFlag<T> = FlagOptions & { readonly option?: OptionFor<T> };
+type OptionsOfFlag<T> = Omit<FlagOptions, 'option'> & { readonly option?: OptionFor<T> };
 
 const flag = <T, const O extends OptionsOfFlag<T> = object>(
   value: ValueKind<T>,
@@ -161,6 +161,12 @@ const PARAMETERS = {
     text('STRING'),
     'STRING stands for {} in CMD, as in xargs, and all braces stay as they are',
     { option: 'placeholder', short: 'I', notForAgent },
+  ),
+  workdir: flag(
+    text('DIR'),
+    'start each command in DIR, which is made if absent and may have placeholders, as {}, {out} or ' +
+      '{scratch}; the program and the paths of placeholders are still found from here',
+    { option: 'workdir', notForAgent, notFromEnvironment: true },
   ),
   'dry-run': toggle(
     'run nothing; print the first commands that would run, and which items have already ended ' +

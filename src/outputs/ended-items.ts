@@ -22,7 +22,7 @@ import type { Told } from '../records/generated/told.ts';
 import { outputLayout, PRINT_DIRECTORY } from '../records/output-layout.ts';
 import type { MasterEvent } from '../members/events.ts';
 import { createMarkers, type MasterId, type OutputFlag } from './output-gaps.ts';
-import { shellLine } from '../command/expansion.ts';
+import { lineIn, shellLine } from '../command/expansion.ts';
 import { hasRawBytes } from '../words/bytes.ts';
 
 export interface OutputWishes {
@@ -129,7 +129,10 @@ export class EndedItems implements AttemptListener {
       item: lease.item,
       name: lease.name ?? null,
       place: placeOf(lease),
-      command: (assignment.argv.some(needsEscapes) ? shellLine : shellWords)(assignment.argv),
+      command: lineIn(
+        assignment.directory,
+        (assignment.argv.some(needsEscapes) ? shellLine : shellWords)(assignment.argv),
+      ),
       host: this.host,
       startedAt: result.startedAt ?? 0,
       durationMs: result.durationMs,

@@ -15,6 +15,8 @@ export interface Assignment {
   readonly name?: string | null;
   /** The program and its arguments, with placeholders replaced. */
   readonly argv: readonly string[];
+  /** The absolute working directory, which is made if absent. Default: that of the master. */
+  readonly directory?: string;
   /** Extra environment (FLOCKSTEP_ITEM, FLOCKSTEP_TOKEN, FLOCKSTEP_INPUT, FLOCKSTEP_OUT). */
   readonly environment: Readonly<Record<string, string>>;
   /** 0 means no timeout. */

@@ -6,7 +6,7 @@ import { outsideLines } from '../text/selection-text.ts';
 import { plural, printable } from '../words/words.ts';
 import { silentLog, type Log } from '../ports/log.ts';
 import { previewHost, type Names, type RunPreview } from '../api/preview.ts';
-import { commandExpander, shellLine } from '../command/expansion.ts';
+import { commandExpander, lineIn, shellLine } from '../command/expansion.ts';
 import { namesFile } from '../inputs/named-files.ts';
 import { invariant } from '../records/assert.ts';
 import { isDryRun, whyDryRun, type DryRun } from '../records/generated/dry-run.ts';
@@ -96,8 +96,8 @@ export const dryRun = async (settings: Settings, host: HostOptions): Promise<num
     const name = values.name ?? values.path;
     const expansion = expand(values);
     if ('argv' in expansion) {
-      commands.push({ name, argv: [...expansion.argv], reason: values.reason ?? NEVER_RUN });
-      if (!json) await printData(`${shellLine(expansion.argv)}\n`);
+      commands.push({ name, ...expansion, reason: values.reason ?? NEVER_RUN });
+      if (!json) await printData(`${lineIn(expansion.directory, shellLine(expansion.argv))}\n`);
     } else {
       refused.push({ name, text: expansion.refusal });
       await say(`${name}: ${expansion.refusal}`);

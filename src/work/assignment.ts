@@ -1,9 +1,16 @@
 /** Turns a lease into what a worker needs to run its command. */
+import { resolve } from 'node:path';
 import { attemptNumber } from '../ledger/rules/lease.ts';
 import type { Lease } from '../ledger/ledger.ts';
 import { contentOf } from '../ledger/rules/requests.ts';
 import type { Assignment } from '../ports/workers.ts';
-import { commandEnvironment, commandExpander, type CommandValues } from '../command/expansion.ts';
+import {
+  commandEnvironment,
+  commandExpander,
+  withAbsolutePaths,
+  type CommandValues,
+} from '../command/expansion.ts';
+import { fromHere } from '../command/working-directory.ts';
 import type { Admission } from './admission.ts';
 import { enforcesMemory, limitsOf } from './attempt-limits.ts';
 import type { WorkContext } from './context.ts';
@@ -19,7 +26,8 @@ export const assignmentBuilder = (
   { corpus, options, pool, versions, workload }: WorkContext,
   admission: Admission | null,
 ): AssignmentBuilder => {
-  const expand = commandExpander(options, versions?.port.namesFile);
+  const namesFile = versions?.port.namesFile ?? ((): boolean => false);
+  const expand = commandExpander(options, namesFile);
   const bytesMax = options.outputBytesMax;
   return (lease, { path, prefix, shared }, out) => {
     const scratch = pool.scratch?.() ?? null;
@@ -38,13 +46,19 @@ export const assignmentBuilder = (
     if ('refusal' in expansion) return expansion;
     const directory = corpus.spool?.(lease.item, lease.token);
     const { memoryBytes, timeoutMs } = limitsOf(lease, options);
-    const environment = commandEnvironment(values, lease.token);
+    const workdir = expansion.directory === undefined ? null : fromHere(expansion.directory);
+    const environment = commandEnvironment(
+      workdir === null ? values : withAbsolutePaths(values, namesFile),
+      lease.token,
+    );
+    if (workdir !== null) environment['PWD'] = resolve(workdir);
     environment['FLOCKSTEP_ATTEMPT'] = String(attemptNumber(lease));
     return {
       item: lease.item,
       token: lease.token,
       name: lease.name,
       argv: prefix?.concat(expansion.argv) ?? expansion.argv,
+      ...(workdir !== null && { directory: workdir }),
       environment,
       timeoutMs,
       ...(admission && { cpus: admission.needsOf(lease).cpus }),

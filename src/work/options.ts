@@ -11,6 +11,8 @@ export interface TaskOptions {
   readonly command: readonly string[];
   /** Stands for {} in `command`, as with `xargs -I`. Braces then have no meaning. */
   readonly placeholder?: string;
+  /** The directory in which each command starts, with placeholders. It is made if absent. */
+  readonly workdir?: string;
   /** The absolute path for each name of `--with`. Only the command line sets it. */
   readonly shared?: Readonly<Record<string, string>>;
   /** Environment variables that commands inherit, and that an item's values never override. */

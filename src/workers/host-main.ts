@@ -321,6 +321,7 @@ class Host {
       mark,
       request: {
         argv: message.argv,
+        directory: message.directory,
         environment: Object.assign(message.environment, markVariable(this.environment, mark)),
         stdout: worker.stdout,
         stderr: worker.stderr,

@@ -9,11 +9,12 @@
 import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, rmSync } from 'node:fs';
 import { hostname } from 'node:os';
-import { join } from 'node:path';
+import { delimiter, isAbsolute, join } from 'node:path';
 import { invariant } from '../records/assert.ts';
 import { FlockstepError, boundedText, messageOf, storeError } from '../records/errors.ts';
 import type { Assignment, CommandResult } from '../ports/workers.ts';
 import { usesScratch } from '../command/expansion.ts';
+import { fromHere } from '../command/working-directory.ts';
 import { removeGradually } from '../fs/remove-gradually.ts';
 import { exactEnvironment } from '../process/raw-bytes.ts';
 import { checkCommand } from './command/check.ts';
@@ -89,6 +90,12 @@ const endingOf = ({ startError, signal, exitStatus, interruptedBy }: CommandResu
   if (startError !== null) return startError;
   if (interruptedBy !== undefined) return `interrupted by signal ${interruptedBy}`;
   return signal === null ? `exit status ${exitStatus}` : `ended by signal ${signal}`;
+};
+
+/** A relative entry of PATH would mean another directory after the change to `--workdir`. */
+const absoluteSearchPath = ({ PATH }: Readonly<NodeJS.ProcessEnv>): Record<string, string> => {
+  const entries = PATH?.split(delimiter) ?? [];
+  return entries.every(isAbsolute) ? {} : { PATH: entries.map(fromHere).join(delimiter) };
 };
 
 const leaseKey = ({ item, token }: Pick<Assignment, 'item' | 'token'>): string =>
@@ -328,6 +335,7 @@ export class HostResources {
       ...assignment.environment,
       ...this.environmentOf(worker),
       ...this.lendDevices(assignment),
+      ...(assignment.directory !== undefined && absoluteSearchPath(this.common)),
     };
     return this.withProcessors(worker, merged(assignment, { environment }));
   }

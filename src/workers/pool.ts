@@ -106,6 +106,7 @@ const assignMessage = (worker: number, assignment: Assignment): WorkerAssign => 
   token: assignment.token,
   name: assignment.name ?? null,
   argv: [...assignment.argv],
+  ...(assignment.directory !== undefined && { directory: assignment.directory }),
   environment: assignment.environment,
   timeoutMs: Math.min(Math.ceil(assignment.timeoutMs), TIMEOUT_MS_MAX),
   ...(assignment.memoryBytes !== undefined && { memoryBytes: assignment.memoryBytes }),

@@ -18,7 +18,7 @@ import {
   type StartLimits,
 } from '../../command/expansion.ts';
 import { markedEnvironment } from '../../process/process-group.ts';
-import { exactEnvironment } from '../../process/raw-bytes.ts';
+import { exactEnvironment, requireUtf8, workingDirectory } from '../../process/raw-bytes.ts';
 import type { CommandSource } from '../../command/template.ts';
 import { escapeRawBytes } from '../../words/bytes.ts';
 import { locateProgram } from '../../process/locate-program.ts';
@@ -73,6 +73,9 @@ const whyAlwaysTooLong = (source: CommandSource): string => {
 export const checkCommand = (source: CommandSource, path?: string | null): void => {
   const { command, placeholder } = source;
   if (placeholder === '') throw new FlockstepError('E_USAGE', 'the placeholder is empty');
+  // Paths are made absolute with `process.cwd()`, which replaces other bytes.
+  if (source.workdir !== undefined)
+    requireUtf8('with --workdir, the directory', workingDirectory());
   const [program = ''] = command;
   const isLine = command.length === 1 && programVaries(source) && /\S\s+\S/.test(program);
   const refusal = isLine

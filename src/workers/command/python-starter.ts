@@ -13,6 +13,7 @@
 import { closeSync, openSync, readFileSync, readSync } from 'node:fs';
 import { delimiter, isAbsolute, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { fromHere } from '../../command/working-directory.ts';
 import { Child } from '../../process/child.ts';
 import type { Usage } from '../../records/items/item.ts';
 import type { CapturePipe } from './capture-pipe.ts';
@@ -127,8 +128,9 @@ export class PythonStarter implements Starter {
     if (file === null) return this.fallback.start(request, events);
     const number = ++this.count;
     this.commands.set(number, { request, events, pid: null });
-    const { argv, environment, stdout, stderr } = request;
-    const fields = [String(number), stdout.path, stderr.path, String(argv.length), file];
+    const { argv, directory, environment, stdout, stderr } = request;
+    const place = directory === undefined ? ['', file] : [directory, fromHere(file)];
+    const fields = [String(number), stdout.path, stderr.path, String(argv.length), ...place];
     this.send([...fields, ...argv, ...variables(environment)]);
   }
 

@@ -16,7 +16,7 @@ import { Child } from '../../process/child.ts';
 import { forEachLine } from '../../words/lines.ts';
 import type { CapturePipe } from './capture-pipe.ts';
 import { signalGroup } from '../../process/process-group.ts';
-import type { Starter, StartEvents, StartRequest } from './starter.ts';
+import { forSpawn, type Starter, type StartEvents, type StartRequest } from './starter.ts';
 
 /** A start is reported after this delay, so that a quick command needs no polling of its pipes. */
 const REPORT_DELAY_MS = 5;
@@ -30,7 +30,7 @@ interface Resident {
   readonly child: Child;
   readonly channel: Socket;
   readonly pid: number;
-  /** Its words and lasting variables. */
+  /** Its words, directory and lasting variables. */
   readonly setting: string;
 }
 
@@ -81,10 +81,11 @@ export class ResidentStarter implements Starter {
   }
 
   private send(command: Command): void {
-    const { argv, environment } = command.request;
+    const { argv, directory, environment } = command.request;
     const words = argv.slice(0, argv.indexOf(RESIDENT_MARK) + 1);
     const variables = Object.entries(environment);
-    const setting = JSON.stringify([words, variables.filter(([name]) => !PER_COMMAND.test(name))]);
+    const lasting = variables.filter(([name]) => !PER_COMMAND.test(name));
+    const setting = JSON.stringify([words, directory, lasting]);
     if (this.resident?.setting !== setting) void this.end();
     this.resident ??= this.launch(command, words, setting);
     if (this.resident === null) return;
@@ -98,7 +99,9 @@ export class ResidentStarter implements Starter {
   private launch({ request, events }: Command, words: string[], setting: string): Resident | null {
     let child: Child;
     try {
-      child = new Child(words[0] as string, words.slice(1), {
+      const { argv, cwd } = forSpawn({ argv: words, directory: request.directory });
+      child = new Child(argv[0] as string, argv.slice(1), {
+        cwd,
         env: { ...this.common, ...request.environment },
         detached: true,
         stdio: ['ignore', request.stdout.hold(), request.stderr.hold(), 'pipe'],

@@ -10,7 +10,7 @@
  * ends by itself lives until the worker host ends.
  */
 import { performance } from 'node:perf_hooks';
-import { boundedText, errnoOf, messageOf } from '../../records/errors.ts';
+import { boundedText, messageOf } from '../../records/errors.ts';
 import type { Usage } from '../../records/items/item.ts';
 import {
   STARTING_RUN,
@@ -26,6 +26,7 @@ import { groupLives, isChildless, signalBit, signalGroup } from '../../process/p
 import { processState } from '../../process/process-table.ts';
 import { signalEach, treeOf } from '../../process/process-tree.ts';
 import { RunClock, type RunTimer } from './run-clock.ts';
+import { makeWorkingDirectory, whyNotStarted } from './start-errors.ts';
 import type { Starter, StartRequest } from './starter.ts';
 
 /**
@@ -125,9 +126,19 @@ export class CommandRun {
       this.signal(0);
       return this.isGroupEmpty ? null : this.pid;
     });
-    options.starter.start(options.request, {
+    const { directory } = options.request;
+    if (directory === undefined) this.start();
+    else
+      makeWorkingDirectory(directory).then(
+        () => this.start(),
+        (error: unknown) => this.failToStart(messageOf(error)),
+      );
+  }
+
+  private start(): void {
+    this.options.starter.start(this.options.request, {
       started: (pid) => this.started(pid),
-      failed: (error) => this.failToStart(error),
+      failed: (error) => this.failToStart(whyNotStarted(this.options.request, error)),
       ended: (exitStatus, signal, mayBeLeft, usage) => {
         this.usage = mayBeLeft ? null : (usage ?? null);
         this.leaderEnded(exitStatus, signal, mayBeLeft);
@@ -284,11 +295,8 @@ export class CommandRun {
     return this.pid !== null && !this.isGroupEmpty && groupLives(this.pid);
   }
 
-  private failToStart(error: unknown): void {
-    const program = this.options.request.argv[0] as string;
-    this.startError = boundedText(
-      `${program}: ${errnoOf(error) ?? 'unknown'} (${messageOf(error)})`,
-    );
+  private failToStart(reason: string): void {
+    this.startError = boundedText(reason);
     this.step({ kind: 'leader-ended' });
     this.awaitLeftovers({ outputMs: 0, detachedMs: 0 }, POLL_MS);
   }

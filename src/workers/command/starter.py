@@ -2,8 +2,8 @@
 
 Standard input carries requests of the form BYTES\\0FIELD\\0FIELD... The first holds the path of
 a pipe to try and the environment of all commands. Each later one is a command: its number, its
-two pipes, the count of its arguments, the file, the arguments, and additional variables.
-Or it is the word `share` and a new environment of all commands.
+two pipes, the count of its arguments, its working directory or nothing, the file, the arguments,
+and additional variables. Or it is the word `share` and a new environment of all commands.
 
 Standard output carries lines:
 
@@ -78,6 +78,7 @@ def signals_to_reset() -> 'Sequence[int]':
 
 
 RESET_SIGNALS = signals_to_reset()
+FIRST_DIRECTORY = posix.open('/proc/self/cwd', posix.O_PATH)
 
 
 def spawn(file: bytes, argv: 'Sequence[bytes]', environment: 'Dict[bytes, bytes]',
@@ -88,6 +89,14 @@ def spawn(file: bytes, argv: 'Sequence[bytes]', environment: 'Dict[bytes, bytes]
         (posix.POSIX_SPAWN_OPEN, 2, stderr, posix.O_WRONLY, 0))
     return posix.posix_spawn(file, tuple(argv), environment, setsid=True, setsigdef=RESET_SIGNALS,
                              file_actions=actions)
+
+
+def change_back() -> None:
+    """Fails only if the user may not search the directory, in which no relative path works."""
+    try:
+        posix.fchdir(FIRST_DIRECTORY)
+    except OSError:
+        posix.chdir('/')
 
 
 def configure(pipe: bytes, *fields: bytes) -> None:
@@ -102,14 +111,19 @@ def configure(pipe: bytes, *fields: bytes) -> None:
         flush()
 
 
-def start(number: bytes, stdout: bytes, stderr: bytes, count: bytes, file: bytes,
-          *fields: bytes) -> None:
+def start(number: bytes, stdout: bytes, stderr: bytes, count: bytes, directory: bytes,
+          file: bytes, *fields: bytes) -> None:
     try:
         environment = {**common_environment, **variables(fields[int(count):])}
+        if directory:
+            posix.chdir(directory)
         pid = spawn(file, fields[:int(count)], environment, stdout, stderr)
     except Exception:
         replies.append('failed %d' % int(number))
         return flush()
+    finally:
+        if directory:
+            change_back()
     running[pid] = int(number)
     unreported[pid] = time.monotonic() + REPORT_DELAY_MS / 1000
 

@@ -7,10 +7,13 @@
  */
 import { constants } from 'node:os';
 import type { Usage } from '../../records/items/item.ts';
+import { hasRawBytes } from '../../words/bytes.ts';
 import type { CapturePipe } from './capture-pipe.ts';
 
 export interface StartRequest {
   readonly argv: readonly string[];
+  /** An absolute path that exists. Default: the working directory of this process. */
+  readonly directory?: string | undefined;
   /** Added to the environment that all commands share. */
   readonly environment: Readonly<Record<string, string>>;
   readonly stdout: CapturePipe;
@@ -40,6 +43,18 @@ export interface Starter {
   share(environment: Readonly<Record<string, string>>): void;
   start(request: StartRequest, events: StartEvents): void;
 }
+
+/** Node cannot pass a directory whose name is not UTF-8, so a shell changes to that. */
+export const forSpawn = ({
+  argv,
+  directory,
+}: Pick<StartRequest, 'argv' | 'directory'>): {
+  argv: readonly string[];
+  cwd: string | undefined;
+} =>
+  directory !== undefined && hasRawBytes(directory)
+    ? { argv: ['/bin/sh', '-c', 'cd -P "$0" && exec "$@"', directory, ...argv], cwd: undefined }
+    : { argv, cwd: directory };
 
 const SIGNALS = new Map<number, string>();
 for (const [name, number] of Object.entries(constants.signals))

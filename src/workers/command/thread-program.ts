@@ -22,11 +22,11 @@ const finish = (reply) => {
   setImmediate(serve);
 };
 
-const start = ({ id, argv, environment, stdio }) => {
+const start = ({ id, argv, cwd, environment, stdio }) => {
   const fail = ({ code, errno, message }) =>
     finish({ kind: 'failed', id, error: { code, errno, message } });
   try {
-    const child = spawn(argv[0], argv.slice(1), { detached: true, env: environment, stdio });
+    const child = spawn(argv[0], argv.slice(1), { detached: true, cwd, env: environment, stdio });
     if (child.pid === undefined) {
       // ENOENT, EACCES and the like come as an event, other errors are thrown.
       awaited.add(id);

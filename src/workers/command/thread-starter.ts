@@ -14,7 +14,13 @@ import { Worker } from 'node:worker_threads';
 import { signalGroup } from '../../process/process-group.ts';
 import { processState } from '../../process/process-table.ts';
 import { SPAWN_PROGRAM } from './thread-program.ts';
-import { endingOf, type Starter, type StartEvents, type StartRequest } from './starter.ts';
+import {
+  endingOf,
+  forSpawn,
+  type Starter,
+  type StartEvents,
+  type StartRequest,
+} from './starter.ts';
 import { spawnable } from '../../process/raw-bytes.ts';
 
 /** A thread costs about 8 MB and four descriptors. Further commands share the threads. */
@@ -27,6 +33,7 @@ type Request = { readonly id: number } & (
   | {
       readonly kind: 'start';
       readonly argv: readonly string[];
+      readonly cwd: string | undefined;
       readonly environment: Readonly<NodeJS.ProcessEnv>;
       readonly stdio: readonly number[];
     }
@@ -133,13 +140,15 @@ export class ThreadStarter implements Starter {
     this.common = environment;
   }
 
-  start({ argv, environment, stdout, stderr }: StartRequest, events: StartEvents): void {
+  start(request: StartRequest, events: StartEvents): void {
+    const { environment, stdout, stderr } = request;
+    const { argv, cwd } = forSpawn(request);
     try {
       const id = ++this.count;
       const stdio = [this.nullDescriptor, stdout.hold(), stderr.hold()];
       const thread = this.chooseThread();
       const invocation = spawnable({ argv, environment: { ...this.common, ...environment } });
-      thread.send({ kind: 'start', id, ...invocation, stdio });
+      thread.send({ kind: 'start', id, ...invocation, cwd, stdio });
       thread.commands.set(id, { events, pid: null, waitStatus: null });
     } catch (error) {
       setImmediate(() => events.failed(error));
