@@ -150,10 +150,7 @@ export class TableIndex {
       const from = table.indexedBytes;
       const part = await reader.part(table.path, from, wanted);
       if (table.indexedBytes !== from) continue;
-      for (const line of linesOfTable(part)) {
-        this.#add(table, line as Buffer);
-        table.indexedBytes += line.length;
-      }
+      this.#addAll(table, linesOfTable(part));
       if (part.length < wanted || wanted >= TABLE_BYTES_MAX) return;
       wanted = table.indexedBytes === from ? 2 * wanted : SCAN_BYTES;
     }
@@ -194,8 +191,12 @@ export class TableIndex {
 
   #scan(table: Table): void {
     table.newFrom = table.indexedBytes;
-    for (const line of linesFrom(this.#files, table.path, table.indexedBytes)) {
-      this.#add(table, line);
+    this.#addAll(table, linesFrom(this.#files, table.path, table.indexedBytes));
+  }
+
+  #addAll(table: Table, lines: Iterable<Uint8Array>): void {
+    for (const line of lines) {
+      this.#add(table, line as Buffer);
       table.indexedBytes += line.length;
     }
   }

@@ -25,7 +25,7 @@ const PACKED_ITEMS_MIN = 16_384;
 /** An import that has written less than this part of a checkpoint's size is replayed instead. */
 const IMPORT_FRACTION_MIN = 0.1;
 /** A reader passes over all rows for each `keep`. So many take about as long as loading a checkpoint. */
-const KEEPS_MAX = 64;
+const KEEPS_PER_CHECKPOINT = 64;
 /** A roll that loses the race for its number this often is postponed. */
 const MISSES_MAX = 3;
 const RETRY_MS = 5_000;
@@ -107,7 +107,8 @@ export class Compaction {
     const size = items.size * PACKED_BYTES;
     const hasChanged = last.bytes - last.inherited >= IMPORT_FRACTION_MIN * size;
     const hasGrown = hasChanged && (last.hasImported || last.bytes >= size);
-    const isDue = rolled > last.number || last.keeps >= KEEPS_MAX || (hasGrown && !isImporting);
+    const isDue =
+      rolled > last.number || last.keeps >= KEEPS_PER_CHECKPOINT || (hasGrown && !isImporting);
     if (!isLarge || !isDue || number === last.number || this.isBusy) return;
     this.#checkpoint = { number, bytes: 0, inherited: 0, keeps: 0, hasImported: isImporting };
     this.#work('a checkpoint could not be written', () =>
