@@ -6,7 +6,13 @@
  * the same content. A file with any other content under that name is replaced.
  */
 import { FlockstepError } from '../records/errors.ts';
-import type { ContentFacts, ContentRefusal, FilePath, OutputFiles } from '../ports/output-files.ts';
+import type {
+  Attributes,
+  ContentFacts,
+  ContentRefusal,
+  FilePath,
+  OutputFiles,
+} from '../ports/output-files.ts';
 import { OWN_NAME_TIMEOUT_MS, VISIBILITY_TIMEOUT_MS } from '../records/limits.ts';
 import { parentOf, type Directories } from './directories.ts';
 import { isFailedSync } from './stage-errors.ts';
@@ -42,11 +48,12 @@ export class ContentStore {
   ): Promise<void> {
     await this.#directories.make(parentOf(target));
     // If the source can be linked at once, the link itself finds out whether the name is taken.
-    let found = known?.links === 1 ? 'absent' : await this.#checkExisting(target, content, 0);
+    let found =
+      known?.links === 1 ? 'absent' : await this.#checkExisting(source, target, content, 0);
     if (found === 'absent') {
       found = (await this.#add(source, target, content, known))
         ? await this.#awaitOwn(target, content)
-        : await this.#checkExisting(target, content, VISIBILITY_TIMEOUT_MS);
+        : await this.#checkExisting(source, target, content, VISIBILITY_TIMEOUT_MS);
     }
     if (found === 'unreliable') {
       await this.#files.replace(await this.#copy(source, target, content), target);
@@ -65,9 +72,16 @@ export class ContentStore {
    * Syncs a file that this call did not write, because earlier releases stored the long output of
    * failed commands unsynced.
    */
-  async #checkExisting(target: string, content: ContentName, timeoutMs: number): Promise<Found> {
-    const found = await this.#verify(target, content, timeoutMs);
+  async #checkExisting(
+    source: FilePath,
+    target: string,
+    content: ContentName,
+    timeoutMs: number,
+  ): Promise<Found> {
+    let stored: Attributes | undefined;
+    const found = await this.#verify(target, content, timeoutMs, (seen) => (stored = seen));
     if (found !== 'durable') return found;
+    if (stored !== undefined) await this.#files.renewTime?.(target, stored, source);
     try {
       if (!this.#syncFailed.has(target)) await this.#files.syncFile(target);
     } catch (error) {
@@ -84,8 +98,13 @@ export class ContentStore {
       : this.#verify(target, content, OWN_NAME_TIMEOUT_MS);
   }
 
-  async #verify(target: string, content: ContentName, timeoutMs: number): Promise<Found> {
-    const found = await this.#files.hash(target, content.bytes, timeoutMs);
+  async #verify(
+    target: string,
+    content: ContentName,
+    timeoutMs: number,
+    onAttributes?: (attributes: Attributes) => void,
+  ): Promise<Found> {
+    const found = await this.#files.hash(target, content.bytes, timeoutMs, onAttributes);
     if (found.kind === 'absent') return 'absent';
     if (found.kind === 'content' && found.sha256 === content.sha256) return 'durable';
     if (found.kind === 'content' || found.kind === 'too-large') return 'unreliable';

@@ -32,6 +32,7 @@ import {
 import { callsFor, noteJobDirectory, type FileCalls } from './file-calls.ts';
 import { pathBelow } from './file-names.ts';
 import { modifiedUsOf, versionKey } from './file-stamp.ts';
+import { secondsOf } from './user-files.ts';
 import { yieldIfDue, yieldToEventLoop } from './listing.ts';
 import { LINK_REFUSED } from './publish.ts';
 import { closeWith, isAbsent, openWith, READ_FLAGS, readWholeFile } from './read.ts';
@@ -52,6 +53,9 @@ const WRITE_FLAGS = constants.O_WRONLY | constants.O_NOFOLLOW;
 
 /** Up to this size, a file is read while it is open for its sync, which holds a slot meanwhile. */
 const READ_AT_SYNC_BYTES_MAX = 64 * 1024;
+
+/** Purges count in days. Many items of one run may have equal output, which then costs no request. */
+const RECENT_US = 3_600_000_000;
 
 const temporaryIn = (directory: string): string =>
   `${directory}/.${randomBytes(16).toString('hex')}`;
@@ -273,6 +277,20 @@ export class RealOutputFiles implements OutputFiles {
   async touch(path: string): Promise<void> {
     const calls = this.#calls;
     await closeWith(calls, await createOwnFileWith(calls, this.hostPath(path), WRITE_FLAGS));
+  }
+
+  async renewTime(path: string, stored: Attributes, source: FilePath): Promise<void> {
+    if (stored.modifiedUs > Date.now() * 1000 - RECENT_US) return;
+    const status = await statusOf(this.#exactPath(source));
+    if (status === null || modifiedUsOf(status) <= stored.modifiedUs) return;
+    const target = this.hostPath(path);
+    try {
+      await this.#calls.utimes(target, new Date(), secondsOf(modifiedUsOf(status)));
+    } catch (error) {
+      // Only its owner may set the time of a file, and the content is stored in any case.
+      if (isOfFileSystem(errnoOf(error) ?? '')) throw storeError('write', target, error);
+      if (errnoOf(error) === undefined) throw error;
+    }
   }
 
   async create(path: string, bytes: Uint8Array): Promise<boolean> {

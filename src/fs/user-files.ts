@@ -54,7 +54,15 @@ const withFile = async (
 /** Syncs a file that another call has written, such as a copy. */
 export const syncFile = (path: string | Buffer): Promise<void> => withFile(path, 'r', syncData);
 
-const temporaryName = (): string => `.${randomBytes(8).toString('hex')}.part`;
+/**
+ * A time as `utimes` takes it.
+ *
+ * Node drops what is below a microsecond, so a rounding error must lead away from zero. It takes a
+ * negative number for the present time, but not a negative number in a string.
+ */
+export const secondsOf = (us: number): string => String((us + Math.sign(us) / 2) / 1e6);
+
+export const temporaryName = (): string => `.${randomBytes(8).toString('hex')}.part`;
 export const isTemporaryName = (name: string): boolean => /^\.[0-9a-f]{16}\.part$/.test(name);
 export const TEMPORARY_NAME_BYTES = temporaryName().length;
 

@@ -57,6 +57,15 @@ const readValue = (name: FlagName, source: string, raw: string): unknown => {
   return value;
 };
 
+/** A script may end its options with `--rerun changed`, which must not undo its caller's `--rerun all`. */
+const withWidestRerun = (line: JobFlags): JobFlags => {
+  const asked = new Set(textsOf(line, 'rerun'));
+  if (asked.size < 2) return line;
+  for (const text of asked) readValue('rerun', '--rerun', text);
+  if (asked.has('all')) return { ...line, rerun: ['all'] };
+  return { ...line, rerun: ['changed'], 'retry-failed': true };
+};
+
 const readFlags = (
   command: CommandSpec,
   line: JobFlags,
@@ -103,7 +112,7 @@ const checkOperands = (command: CommandSpec, operands: readonly string[]): void 
 export const readSpec = (name: string, spec: JobSpec, environment: Environment): Parsed => {
   const command = COMMANDS.find((each) => each.name === name);
   invariant(command !== undefined, 'the command table has this command');
-  const flags = readFlags(command, spec.flags, environment);
+  const flags = readFlags(command, withWidestRerun(spec.flags), environment);
   checkOperands(command, spec.operands);
   return { command, ...flags, operands: spec.operands };
 };

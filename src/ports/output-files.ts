@@ -98,6 +98,11 @@ export interface OutputFiles {
   makeEmptyDirectory(path: string): Promise<void>;
   /** Creates an empty file unless the name exists. Syncs nothing. */
   touch(path: string): Promise<void>;
+  /**
+   * For a stored file whose content a command has made again as `source`. If `stored` shows that it is
+   * not recent, it gets the time of `source`, so that a purge of old files spares it.
+   */
+  renewTime?(path: string, stored: Attributes, source: FilePath): Promise<void>;
   /** Writes a new file and syncs its data. False when the name is taken. */
   create(path: string, bytes: Uint8Array): Promise<boolean>;
   /** Writes a file under a new hidden name in `directory`, syncs its data, and returns its path. */

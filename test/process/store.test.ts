@@ -283,3 +283,12 @@ test('losses are found from listings, and only their records are read', async (c
   await expect(1, 'verify out --contents');
   assert.equal((await search())[0], 3);
 });
+
+test('a result that comes out equal gives its stored file a new time', async (context) => {
+  const { expect, sh } = project(context);
+  await expect(0, 'run --output o SCRIPT ::: ann', WRITE);
+  sh('find o/files -type f -exec touch -d "13 days ago" {} +');
+  // The later and narrower value must not undo the first.
+  await expect(0, 'run --rerun all --rerun changed --output o SCRIPT ::: ann', WRITE);
+  assert.equal(sh('find o/files -type f -mtime -1 | wc -l'), '1');
+});

@@ -108,7 +108,7 @@ const CONVENTIONS = paragraphs(`
 
   If an option on the command line has no effect, such as \`--include\` without an input directory,
   flockstep warns and goes on. It does not warn with \`--quiet\`, or about options from the environment.
-  If an option that takes one value is repeated, the last value counts.
+  If an option that takes one value is repeated, the last value counts; those of \`--rerun\` add up.
 
   Data goes to standard output. Progress, errors and the report of \`run\` go to standard error.
   If standard output or a requested file cannot be written, the command names the cause and exits

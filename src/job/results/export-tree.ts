@@ -33,6 +33,7 @@ import {
   isTemporaryName,
   replaceBy,
   replaceFile,
+  secondsOf,
   syncFile,
   TEMPORARY_NAME_BYTES,
 } from '../../fs/user-files.ts';
@@ -231,12 +232,6 @@ const unlessRefused = (change: () => void): void => {
     ignoreRefusal(error);
   }
 };
-
-/**
- * Node drops what is below a microsecond, so a rounding error must lead away from zero. It takes a
- * negative number for the present time, but not a negative number in a string.
- */
-export const secondsOf = (us: number): string => String((us + Math.sign(us) / 2) / 1e6);
 
 export const setAttributes = (path: string | Buffer, { mode, modifiedUs }: Attributes): void => {
   unlessRefused(() => utimesSync(path, new Date(), secondsOf(modifiedUs)));
