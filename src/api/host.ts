@@ -2,7 +2,7 @@
  * Builds the real ports of one master: opens its directories and connects files, locks and workers.
  */
 import { hash } from 'node:crypto';
-import { basename, join, resolve } from 'node:path';
+import { basename, dirname, join, resolve } from 'node:path';
 import {
   controlOf,
   masterOptionsOf,
@@ -86,6 +86,7 @@ import { refusePurged } from '../job/store/purge.ts';
 import { ContentIndex } from '../job/store/content-index.ts';
 import type { Result } from '../records/result.ts';
 import { companionsOf } from '../steps/shared/files.ts';
+import { forgetRenewedNames, renewInputDirectory } from '../fs/name-cache.ts';
 
 const directoriesOf = ({ output, dir }: HostOptions): { directory: string; output: string } => ({
   directory: resolve(dir ?? join(output, COORDINATION_DIRECTORY)),
@@ -250,6 +251,8 @@ export const corpusOptions = async (
     throw new FlockstepError('E_USAGE', `maxOutFiles must be at most ${OUTPUT_FILES_MAX}`);
   checkPaths(host);
   const { directory, output } = directoriesOf(host);
+  forgetRenewedNames();
+  await renewInputDirectory(dirname(output));
   if ((options.rank ?? 0) === 0) await refusePurged(directory);
   const step = await stepOf(host, options);
   const remark = (text: string): void => log.info({ isForPeople: true }, text);

@@ -18,10 +18,11 @@ import { directoryOf } from './file-names.ts';
 import { fileStatusOf, type FileStatus } from './file-stamp.ts';
 import { callsForInput, pooledInputCalls } from './input-calls.ts';
 import { withSyncSlot } from './sync-slots.ts';
-import { closeQuietly, closeWith, isAbsent, openFresh, openWith } from './read.ts';
+import { closeQuietly, closeWith, isAbsent, openFresh, openWith, READ_FLAGS } from './read.ts';
 import { retryBriefly } from '../ports/retry-policy.ts';
 import { isMomentary } from '../records/file-failure.ts';
 import { closeAsync, writeAllAsync } from './descriptors.ts';
+import { renewInputDirectory, renewInputLink } from './name-cache.ts';
 
 /**
  * An unreadable input is reported as refused, which must not happen because a server was busy for a
@@ -59,7 +60,15 @@ const flagsOf = (options: ContentOptions): number =>
   constants.O_RDONLY | constants.O_NONBLOCK | (options.follow === true ? 0 : constants.O_NOFOLLOW);
 
 const openFile = async (path: string | Buffer, options: ContentOptions): Promise<OpenFile> => {
-  const calls = options.follow === true ? await callsForInput(path) : callsFor(path);
+  const follows = options.follow === true;
+  if (follows) await renewInputDirectory(directoryOf(path));
+  const calls = follows ? await callsForInput(path) : callsFor(path);
+  try {
+    return { calls, descriptor: await openWith(calls, path, READ_FLAGS) };
+  } catch (error) {
+    if (!follows || errnoOf(error) !== 'ELOOP') throw error;
+  }
+  await renewInputLink(path);
   return { calls, descriptor: await openWith(calls, path, flagsOf(options)) };
 };
 

@@ -12,11 +12,18 @@
  *   stored   `stampOf` keeps the size and modification time, which survive a copy of the project.
  *            `matchesStamp` of records/items/stamp.ts compares them.
  */
-import { constants, fstatSync, readlinkSync, statSync, type BigIntStats } from 'node:fs';
+import { constants, fstatSync, statSync, type BigIntStats } from 'node:fs';
 import type { FileIdentity } from '../ports/locks.ts';
 import type { Stamp } from '../records/items/stamp.ts';
 import { directoryOf } from './file-names.ts';
-import { callsForInput, pooledInputCalls, statInput } from './input-calls.ts';
+import { callsForInput, lstatInput, statInput } from './input-calls.ts';
+import {
+  inputTargetOf,
+  renewInputDirectory,
+  renewInputLink,
+  renewName,
+  targetOf,
+} from './name-cache.ts';
 import { closeQuietly, closeWith, isGone, openFresh, openWith } from './read.ts';
 
 /**
@@ -26,20 +33,6 @@ import { closeQuietly, closeWith, isGone, openFresh, openWith } from './read.ts'
 export const cachedStatus = (path: string | Buffer): BigIntStats | null => {
   try {
     return statSync(path, { bigint: true, throwIfNoEntry: false }) ?? null;
-  } catch {
-    return null;
-  }
-};
-
-const besideLink = (path: string | Buffer, target: Buffer): Buffer =>
-  target.indexOf('/') === 0
-    ? target
-    : Buffer.concat([Buffer.from(directoryOf(path)), Buffer.from('/'), target]);
-
-/** Where a symbolic link leads, or null for any other name. */
-const targetOf = (path: string | Buffer): Buffer | null => {
-  try {
-    return besideLink(path, readlinkSync(path, 'buffer'));
   } catch {
     return null;
   }
@@ -63,15 +56,18 @@ const foundStatus = (path: string | Buffer): BigIntStats | null => {
 };
 
 /** Whether the path leads to something, even if another host has only just made it. */
-export const existsNow = (path: string | Buffer): boolean => foundStatus(path) !== null;
+export const existsNow = (path: string | Buffer): boolean => {
+  renewName(path);
+  return foundStatus(path) !== null;
+};
 
 /**
  * Opens a regular file or directory, which makes an NFS client ask its server (nfs(5), close-to-open
  * consistency). Nothing else is opened, because that can wake the writer of a FIFO or move a tape.
- * The name is not looked up again: if another host has replaced a file that lives on under another
- * name, the client finds the old one until its attributes of the directory are renewed.
+ * A file that another host moves aside and replaces during this run may still be found (name-cache.ts).
  */
 export const freshStatus = (path: string | Buffer): BigIntStats | null => {
+  renewName(path);
   const cached = foundStatus(path);
   if (cached === null || !(cached.isFile() || cached.isDirectory())) return cached;
   let descriptor: number | null = null;
@@ -90,17 +86,26 @@ export const freshStatus = (path: string | Buffer): BigIntStats | null => {
 export const cachedInputStatus = (path: string | Buffer): Promise<BigIntStats | null> =>
   statInput(path).catch(() => null);
 
+/** Like `statInput`, with the names on the way at least as new as this run. */
+export const statRenewedInput = async (path: string | Buffer): Promise<BigIntStats | null> => {
+  await renewInputDirectory(directoryOf(path));
+  const status = await lstatInput(path);
+  if (status?.isSymbolicLink() !== true) return status;
+  await renewInputLink(path);
+  return statInput(path);
+};
+
 const foundInputStatus = async (path: string | Buffer): Promise<BigIntStats | null> => {
   try {
-    const status = await statInput(path);
+    const status = await statRenewedInput(path);
     if (status !== null) return status;
   } catch (error) {
     if (!isGone(error)) return null;
   }
   const above = directoryOf(path);
   if (String(above) === String(path) || (await freshInputStatus(above)) === null) return null;
-  const target = await pooledInputCalls.readlink(path).catch(() => null);
-  return target === null ? cachedInputStatus(path) : foundInputStatus(besideLink(path, target));
+  const target = await inputTargetOf(path);
+  return target === null ? cachedInputStatus(path) : foundInputStatus(target);
 };
 
 /** Like `freshStatus`, for a file of an item. */

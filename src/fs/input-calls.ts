@@ -34,8 +34,7 @@ export const copyInput = (source: Path, target: Path): Promise<void> =>
 const DIRECTORIES_REMEMBERED = 4096;
 const localDirectories = new Map<string, Promise<boolean>>();
 
-const isInLocalDirectory = (path: Path): Promise<boolean> => {
-  const directory = directoryOf(path);
+const isLocalDirectory = (directory: Path): Promise<boolean> => {
   const text = String(directory);
   const key = text.startsWith('/') ? text : `${process.cwd()}/${text}`;
   let isLocal = localDirectories.get(key);
@@ -46,6 +45,12 @@ const isInLocalDirectory = (path: Path): Promise<boolean> => {
   }
   return isLocal;
 };
+
+const isInLocalDirectory = (path: Path): Promise<boolean> => isLocalDirectory(directoryOf(path));
+
+/** The calls for the names in a user's directory, which read no file's data. */
+export const callsInDirectory = async (directory: Path): Promise<FileCalls> =>
+  (await isLocalDirectory(directory)) ? blockingCalls : pooledInputCalls;
 
 /** The status if a blocking call can tell it, which is null for an absent name. Otherwise undefined. */
 const localStatus = async (path: Path): Promise<BigIntStats | null | undefined> => {
@@ -70,4 +75,4 @@ export const statInput = async (path: Path): Promise<BigIntStats | null> => {
 
 /** lstat(2) of a user's file. Null for ENOENT. */
 export const lstatInput = async (path: Path): Promise<BigIntStats | null> =>
-  ((await isInLocalDirectory(path)) ? blockingCalls : pooledInputCalls).lstat(path);
+  (await callsInDirectory(directoryOf(path))).lstat(path);

@@ -15,6 +15,7 @@ import { filesOf, type ValuesSpec } from '../inputs/values/load.ts';
 import { isRegular, shownAs } from '../inputs/values/text.ts';
 import { messageOf, refuseUsage, storeError } from '../records/errors.ts';
 import { STDIN, type Settings } from '../options/settings.ts';
+import { renewName } from '../fs/name-cache.ts';
 
 const STREAM_BYTES_MAX = 256 * 2 ** 20;
 /** The limit of `inputs` in the record of a submission. */
@@ -49,6 +50,7 @@ const readStream = async (path: string): Promise<Buffer> =>
   refuseUsage(`the list has more than ${STREAM_BYTES_MAX / 2 ** 20} MiB: write it to a file`);
 
 const readFile = async (path: string): Promise<Buffer> => {
+  renewName(path);
   const read = async (): Promise<Buffer | null> =>
     statSync(path).size > STORED_INPUT_BYTES_MAX ? null : readAll(path, STORED_INPUT_BYTES_MAX);
   const bytes = await read().catch((error: unknown) => refuseUsage(`${path}: ${messageOf(error)}`));

@@ -16,6 +16,7 @@ import { shortened } from '../files/entry.ts';
 import { openPipe } from '../lists/list.ts';
 import { copyOf, streamOf, type Copies } from '../copies.ts';
 import { decodeWindows1252, markedEncoding, toUtf8 } from '../encoding.ts';
+import { renewName } from '../../fs/name-cache.ts';
 
 const TEXT_BYTES_MAX = Math.min(512 * 1024 * 1024, constants.MAX_STRING_LENGTH - 1);
 /** Far above the limit of an item, so that one overlong row is refused alone and the others run. */
@@ -68,6 +69,7 @@ export const decode = (bytes: Buffer, what = 'the text'): Decoded => {
 /** Whether the path can be read more than once, unlike a pipe or standard input. */
 export const isRegular = (path: string): boolean => {
   if (path === '-') return false;
+  renewName(path);
   try {
     const status = statSync(path);
     if (status.isDirectory()) return refuse(path, 'is a directory, not a file');

@@ -27,6 +27,7 @@ import { hasCalls, readCallVerdicts } from './call-files.ts';
 import { ContentIndex, isMarkedWhole } from './content-index.ts';
 import { listStore } from './store-names.ts';
 import { workingDirectoryOfJob } from '../stored-line.ts';
+import { forgetRenewedNames } from '../../fs/name-cache.ts';
 
 export interface ItemStates {
   /** Null unless the item is done. */
@@ -70,6 +71,7 @@ export const readLostText = async (
 type PathOf = (name: string) => string;
 
 const pathsOf = (job: JobReader, workingDirectory = '.'): PathOf => {
+  forgetRenewedNames();
   const base = workingDirectoryOfJob(job) ?? workingDirectory;
   return (name) => (name.startsWith('/') ? name : `${base}/${name}`);
 };

@@ -7,6 +7,7 @@
  * it is short enough with the paths of each item. Each start reports its own errno.
  */
 import { readFileSync } from 'node:fs';
+import { delimiter } from 'node:path';
 import { FlockstepError } from '../../records/errors.ts';
 import type { Assignment } from '../../ports/workers.ts';
 import {
@@ -20,8 +21,9 @@ import {
 import { markedEnvironment } from '../../process/process-group.ts';
 import { exactEnvironment, requireUtf8, workingDirectory } from '../../process/raw-bytes.ts';
 import type { CommandSource } from '../../command/template.ts';
-import { escapeRawBytes } from '../../words/bytes.ts';
-import { locateProgram } from '../../process/locate-program.ts';
+import { bytesOfText, escapeRawBytes } from '../../words/bytes.ts';
+import { locateProgram, PATH_DEFAULT } from '../../process/locate-program.ts';
+import { renewName } from '../../fs/name-cache.ts';
 
 const PAGE_SIZE_KEY = 6n;
 const PAGE_BYTES_USUAL = 4096;
@@ -82,6 +84,10 @@ export const checkCommand = (source: CommandSource, path?: string | null): void 
     ? `${JSON.stringify(program)} is one word: leave out the quotes, or write sh -c before it`
     : whyNotCommand(command);
   const isSought = path !== null && !programVaries(source);
+  const directories = (exactEnvironment()['PATH'] ?? PATH_DEFAULT).split(delimiter);
+  // Any word of the command may be looked for there.
+  for (const directory of directories) renewName(bytesOfText(`${directory || '.'}/.`));
+  renewName(bytesOfText(program));
   const missing = isSought
     ? locateProgram(program, path ?? exactEnvironment()['PATH']).refusal
     : null;

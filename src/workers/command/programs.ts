@@ -21,6 +21,8 @@ import {
   scriptCommands,
   type Environment,
 } from '../../command/shell/script-commands.ts';
+import { freshInputStatus } from '../../fs/file-stamp.ts';
+import { renewName } from '../../fs/name-cache.ts';
 
 const PROGRAMS_MAX = 64;
 const WORDS_MAX = 1024;
@@ -59,6 +61,7 @@ const programAt = async (
   path: string | undefined,
   { isRun, isScript }: { isRun: boolean; isScript: boolean },
 ): Promise<string | null> => {
+  renewName(bytesOfText(word));
   const { file } = locateProgram(word, path);
   if (file !== null && (isRun || !word.includes('/'))) return file;
   if (!isRegularFile(word)) return null;
@@ -82,7 +85,11 @@ const filesIn = async (
         isScript: awaitsScript,
       };
       const file = files.get(word) ?? (await programAt(word, environment['PATH'], how));
-      if (file !== null && files.size < PROGRAMS_MAX) files.set(word, file);
+      if (file !== null && files.size < PROGRAMS_MAX && !files.has(word)) {
+        // Later looks are mere stats, which show an edit on another host only after an open.
+        await freshInputStatus(bytesOfText(file));
+        files.set(word, file);
+      }
       awaitsScript = INTERPRETER.test(basename(word));
     }
   };
