@@ -5,6 +5,7 @@
  *
  *   {}                  the path of the item's input, or its values
  *   {/} {//} {.} {/.}   base name, directory, without extension, base name without extension (as in GNU parallel)
+ *   {rel} {rel.}        the path below its input directory, and that without extension
  *   {id} {out}          the SHA-256 of its content, the attempt's own output directory
  *   {x}                 parameter x: a column, {1} {2} … of lines and combinations, {#} the input position
  *                       or the path that --with calls x
@@ -30,6 +31,7 @@ import { bytesOfText, escapeRawBytes, hasRawBytes } from '../words/bytes.ts';
 import { continuesPath, fromHere, isRelativePath } from './working-directory.ts';
 import {
   parseCommand,
+  parseMakes,
   parseWorkdir,
   slotsIn,
   type Argument,
@@ -37,6 +39,7 @@ import {
   type Slot,
 } from './template.ts';
 import { refuseUsage } from '../records/errors.ts';
+import { relativePathOf } from './relative-path.ts';
 
 export interface CommandValues {
   /** The input's path on this host, or the text of an item of values. */
@@ -45,6 +48,9 @@ export interface CommandValues {
   /** Null when the command does not get an output directory. */
   readonly out: string | null;
   readonly name?: string | null;
+  readonly origin?: string | undefined;
+  /** Default: those of the command's source. */
+  readonly inputPrefixes?: CommandSource['inputPrefixes'];
   /**
    * If `adopted` or `stored` is set, `path` is a copy, so `{/}` and the like use the name instead.
    */
@@ -99,6 +105,13 @@ export const checkSharedNames = (shared: readonly string[], columns: readonly st
   if (name !== undefined) refuseUsage(`--with ${name}: a column has that name, so choose another`);
 };
 
+/** Undefined for an item of values. */
+const relativeOf = (values: CommandValues): string | undefined => {
+  const { name = null, origin, inputPrefixes, from, parameters } = values;
+  const isValues = (inputPrefixes ?? from) === undefined && valuesOf(parameters).length > 0;
+  return name === null || isValues ? undefined : relativePathOf({ name, origin, inputPrefixes });
+};
+
 /** The replacement of `{word}`, or undefined if that is not a placeholder. */
 export const replacementOf = (
   word: string,
@@ -110,6 +123,10 @@ export const replacementOf = (
   const parameter = parameterOf(values, word);
   if (parameter !== undefined) return [parameter];
   if (word === 'id') return [values.id];
+  if ((word === 'rel' || word === 'rel.') && parameterOf(values, 'rel') === undefined) {
+    const path = relativeOf(values);
+    return path === undefined ? undefined : [word === 'rel' ? path : withoutExtension(path)];
+  }
   const [, whole = '', part = ''] = PART.exec(word) ?? [];
   const cut = PARTS[part];
   if (cut === undefined) return undefined;
@@ -136,7 +153,9 @@ export const programVaries = (source: CommandSource): boolean =>
 
 /** True if the command has the placeholder `{word}`. */
 const uses = (source: CommandSource, word: string): boolean =>
-  slotsIn([...parseCommand(source), ...parseWorkdir(source)]).some((slot) => slot.word === word);
+  slotsIn([...parseCommand(source), ...parseWorkdir(source), ...parseMakes(source)]).some(
+    (slot) => slot.word === word,
+  );
 
 const mentions = ({ command }: CommandSource, variable: RegExp): boolean =>
   command.some((argument) => variable.test(argument));
@@ -198,6 +217,7 @@ export type Expansion =
 const isValue = ({ word }: Slot, values: CommandValues): boolean =>
   !DIRECTORIES.includes(word) &&
   !isShared(values, PART.exec(word)?.[1] ?? word) &&
+  (!/^rel\.?$/.test(word) || parameterOf(values, 'rel') !== undefined) &&
   (values.from === undefined || (word !== '' && !Object.hasOwn(PARTS, word))) &&
   valuesOf(values.parameters).length > 0;
 
@@ -236,7 +256,7 @@ export const withAbsolutePaths = (values: CommandValues, namesFile: NamesFile): 
   return { ...values, path: absolute(values.path), ...(parameters && { parameters }) };
 };
 
-const textOf = (parts: Argument, values: CommandValues): string =>
+export const textOf = (parts: Argument, values: CommandValues): string =>
   parts
     .map((part) =>
       typeof part === 'string' ? part : (replacementOf(part.word, values)?.join(' ') ?? part.text),
@@ -254,6 +274,15 @@ const inDirectory = ([program = '', ...rest]: readonly string[], directory: stri
     ? { refusal: 'not run: its --workdir is empty' }
     : { argv: [program.includes('/') ? fromHere(program) : program, ...rest], directory };
 
+/** Adds what is the same for all items. */
+export const withSource = (
+  values: CommandValues,
+  { shared, inputPrefixes }: CommandSource,
+): CommandValues =>
+  (shared ?? inputPrefixes) === undefined
+    ? values
+    : { ...values, shared: values.shared ?? shared, inputPrefixes };
+
 /** Parses a command, and returns the function that expands it for an item. */
 export const commandExpander = (
   source: CommandSource,
@@ -262,7 +291,7 @@ export const commandExpander = (
   const parsed = parseCommand(source);
   const [workdir] = parseWorkdir(source);
   return (given) => {
-    const typed = source.shared && !given.shared ? { ...given, shared: source.shared } : given;
+    const typed = withSource(given, source);
     const absolute = workdir === undefined ? typed : withAbsolutePaths(typed, namesFile);
     const argv: string[] = [];
     let isNamed = workdir !== undefined && namesItem(workdir, typed);

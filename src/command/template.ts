@@ -15,6 +15,12 @@ export interface CommandSource {
   readonly shared?: Readonly<Record<string, string>> | undefined;
   /** The directory in which the command starts, with placeholders. */
   readonly workdir?: string | undefined;
+  /** The paths that the command writes, with placeholders. */
+  readonly makes?: readonly string[] | undefined;
+  /** The job cannot have a second item. */
+  readonly hasOneItem?: boolean | undefined;
+  /** With several inputs, the name of each begins with one of these. Absent if they are not known. */
+  readonly inputPrefixes?: readonly string[] | undefined;
 }
 
 /** Braces that are a placeholder if the item has a value for their word. */
@@ -81,9 +87,14 @@ export const parseCommand = (source: CommandSource): Argument[] => {
 export const parseWorkdir = ({ workdir, placeholder }: CommandSource): Argument[] =>
   workdir === undefined ? [] : [split(workdir, placeholder)];
 
+export const parseMakes = ({ makes = [], placeholder }: CommandSource): Argument[] =>
+  makes.map((path) => split(path, placeholder));
+
 /** The texts in which braces may name columns. */
-export const textsWithColumns = ({ command, placeholder, workdir }: CommandSource): string[] =>
-  placeholder === undefined ? [...command, ...(workdir === undefined ? [] : [workdir])] : [];
+export const textsWithColumns = (source: CommandSource): string[] => {
+  const { command, placeholder, workdir = [], makes = [] } = source;
+  return placeholder === undefined ? command.concat(workdir, makes) : [];
+};
 
 export const slotsIn = (parsed: readonly Argument[]): Slot[] =>
   parsed.flat().filter((part) => typeof part !== 'string');

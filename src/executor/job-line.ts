@@ -24,7 +24,17 @@ const DEFAULTS: JobFlags = {
 /** These choose the inputs, the command or the job, which is the executor's task. */
 const UNFIT = [
   ...['input', 'each-line', 'table', 'from', 'gather', 'watch', 'feedback', 'once-per-content'],
-  ...['placeholder', 'dry-run', 'accept-exit', 'epoch', 'cluster-key', 'size', 'rank', 'fail-fast'],
+  ...[
+    'makes',
+    'placeholder',
+    'dry-run',
+    'accept-exit',
+    'epoch',
+    'cluster-key',
+    'size',
+    'rank',
+    'fail-fast',
+  ],
 ];
 /** A joining host decides these by itself. */
 const OF_HOST = ['workers', 'quiet', 'progress', 'json', 'print', 'keep-order', 'max-time'];

@@ -168,6 +168,12 @@ const PARAMETERS = {
       '{scratch}; the program and the paths of placeholders are still found from here',
     { option: 'workdir', notForAgent, notFromEnvironment: true },
   ),
+  makes: flag(
+    text('PATH'),
+    'the command writes this file or directory, as in thumbs/{rel.}.jpg; its parent is made, an ' +
+      'attempt that does not make it fails, and the item is lost if it is removed or changed; may be repeated',
+    { many: true, notForAgent, notFromEnvironment: true },
+  ),
   'dry-run': toggle(
     'run nothing; print the first commands that would run, and which items have already ended ' +
       '(--verbose prints all; --json prints a flockstep-dry-run-v1 object)',

@@ -17,6 +17,7 @@ import { isColumn, plainValue } from './values.ts';
 import { limitOptionsOf } from './limit-options.ts';
 import { stepOptionsOf } from './step-options.ts';
 import { pickFlags, toArguments, type JobFlags } from './job-spec.ts';
+import { pathOptionsOf } from './path-options.ts';
 
 /** The paths among the options of the host are absolute, except for several `input` paths. */
 export interface Settings extends StepHostOptions {
@@ -330,6 +331,13 @@ export const settingsOf = (parsed: Parsed, launched: Launched, host: HostFacts):
   if (continuesSelection) checkNoInputs(values, host.holdsJob?.(dir) ?? false);
   const master = {
     ...masterOptionsOf(parsed, { words: items.command, place, host }),
+    ...pathOptionsOf(parsed, {
+      inputs,
+      hasValues: items.values !== null,
+      directory: host.directory,
+      output,
+      dir,
+    }),
     ...(continuesSelection ? { continuesSelection } : {}),
     ...(shared && { shared: Object.fromEntries(shared) }),
   };

@@ -65,7 +65,8 @@ const PLACEHOLDERS: Topic = {
   paragraphs: paragraphs(`
     In CMD, {} is the input’s path, {/} its base name, {//} its directory, {.} the path without its
     extension, {/.} the base name without it, {#} its position among the inputs, from 1, and {id}
-    its SHA-256. {out} is an empty directory: the files that the command leaves there become part of
+    its SHA-256. {rel} is its path below the directory of --input, and {rel.} that without the
+    extension. {out} is an empty directory: the files that the command leaves there become part of
     its result. {scratch} is an empty directory on the local disk that is removed afterwards. If CMD
     has no placeholder, the path is appended to it. Other braces stay as they are.
 

@@ -53,6 +53,7 @@ const valuesChecker = (
     const { unknown } = suspectPlaceholders(source.command, [
       ...parameters.map(({ name }) => name),
       ...Object.keys(source.shared ?? {}),
+      'rel',
     ]);
     for (const word of unknown)
       log.warn({}, `no column is called ${word}: {${word}} stays as it is`);

@@ -13,6 +13,12 @@ export interface TaskOptions {
   readonly placeholder?: string;
   /** The directory in which each command starts, with placeholders. It is made if absent. */
   readonly workdir?: string;
+  /** The paths that each command writes, with placeholders. */
+  readonly makes?: readonly string[];
+  /** The job has one item, so a path of `makes` needs no placeholder to be its own. Only the command line sets it. */
+  readonly hasOneItem?: boolean;
+  /** What `{rel}` leaves out of an input's name. Only the command line sets it. */
+  readonly inputPrefixes?: readonly string[];
   /** The absolute path for each name of `--with`. Only the command line sets it. */
   readonly shared?: Readonly<Record<string, string>>;
   /** Environment variables that commands inherit, and that an item's values never override. */

@@ -8,6 +8,7 @@ import { copyOf, type Copies, type Copy } from '../copies.ts';
 import { shortened } from './entry.ts';
 import { LINE_BYTES_MAX, whyNoList } from '../lists/lines.ts';
 import { readHead } from '../../fs/tail.ts';
+import { renewName } from '../../fs/name-cache.ts';
 
 interface Named {
   readonly path: string;
@@ -44,6 +45,7 @@ const checkList = (typed: string, path: string, isNull: boolean, copy?: Copy): v
 };
 
 const statusOf = (typed: string, path: string): Stats => {
+  renewName(path);
   try {
     return statSync(path);
   } catch (error) {
@@ -59,6 +61,12 @@ const prefixOf = (typed: string): string => {
   const path = posix.normalize(`${typed}/`);
   return path === './' ? '' : path;
 };
+
+/** What precedes the path below its directory in the name of an input. */
+export const inputPrefixesOf = (typed: readonly string[]): string[] =>
+  new Set(typed.map((path) => resolve(path))).size === 1
+    ? []
+    : typed.map(prefixOf).toSorted((a, b) => Number(a === '') - Number(b === ''));
 
 const sourceOf = (
   typed: string,

@@ -84,6 +84,7 @@ export const configurationDigest = (configuration: SharedConfiguration): string 
     ...commandIdentity(configuration),
     ...explorationWords(configuration),
     ...shared,
+    ...(configuration.makes ?? []).flatMap((path) => ['--makes', path]),
   ];
   const { feedback, timeoutMs, maxAttempts, acceptExit, shards } = configuration;
   const { memberTtlMs, clusterTimeoutMs, laterTimeoutsMs = [] } = configuration;

@@ -1,0 +1,53 @@
+/** The options of a master for `--makes` and `{rel}`. */
+import { resolve } from 'node:path';
+import { parseMakes, slotsIn, type CommandSource } from '../command/template.ts';
+import { isWithin } from '../inputs/files/origins.ts';
+import { inputPrefixesOf } from '../inputs/files/source.ts';
+import { refuseUsage } from '../records/errors.ts';
+import { outputLayout } from '../records/output-layout.ts';
+import type { TaskOptions } from '../work/options.ts';
+import type { Parsed } from './parse.ts';
+import { isExploring } from './unused.ts';
+
+/** The limit of `made` in schemas/shared.json. */
+const DECLARATIONS_MAX = 64;
+
+interface Places {
+  readonly inputs: readonly string[];
+  readonly hasValues: boolean;
+  /** Where the user stands. */
+  readonly directory: string;
+  readonly output: string;
+  readonly dir: string;
+}
+
+const checkDeclaration = (text: string, source: CommandSource, places: Places): void => {
+  const refuse = (why: string): never => refuseUsage(`--makes ${text}: ${why}`);
+  if (slotsIn(parseMakes({ ...source, makes: [text] })).some(({ word }) => word === 'scratch'))
+    refuse('{scratch} is removed after the command');
+  const stores = [outputLayout.results, outputLayout.files].map((it) => `${places.output}/${it}`);
+  const own = [places.dir, ...stores].find((it) => isWithin(resolve(places.directory, text), it));
+  if (own !== undefined) refuse(`the job keeps its own files in ${own}`);
+};
+
+/** Throws E_USAGE. */
+export const pathOptionsOf = (
+  parsed: Parsed,
+  places: Places,
+): Pick<TaskOptions, 'makes' | 'hasOneItem' | 'inputPrefixes'> => {
+  const { values, operands } = parsed;
+  const makes = [...new Set([values.makes ?? []].flat())];
+  if (makes.length > DECLARATIONS_MAX)
+    refuseUsage(`--makes may be given at most ${DECLARATIONS_MAX} times`);
+  if (makes.length > 0 && (isExploring(parsed) || values.feedback === true))
+    refuseUsage('--makes does not fit --feedback or an exploration, whose commands write to {out}');
+  for (const text of makes)
+    checkDeclaration(text, { command: [], placeholder: values.placeholder }, places);
+  const usesRel = [...operands, ...makes, values.workdir ?? ''].some((it) => it.includes('{rel'));
+  const gathersAll = values.gather === true && values['group-by'] === undefined;
+  return {
+    ...(makes.length > 0 && { makes }),
+    ...(makes.length > 0 && gathersAll && !places.hasValues && { hasOneItem: true }),
+    ...(usesRel && places.inputs.length > 0 && { inputPrefixes: inputPrefixesOf(places.inputs) }),
+  };
+};
