@@ -7,10 +7,37 @@ import {
   type Needs,
 } from '../records/items/needs.ts';
 import { orGrowing } from './value-lists.ts';
-import { bareMemoryNotice, bytes, integer, orColumn, plainValue, seconds } from './values.ts';
+import {
+  bareMemoryNotice,
+  bytes,
+  integer,
+  orColumn,
+  plainValue,
+  seconds,
+  type ValueKind,
+} from './values.ts';
 
 /** One week. Node's timers cannot wait longer than 24.8 days. */
 export const ITEM_SECONDS_MAX = 604_800;
+
+const DEVICE_FRACTION_MIN = 0.01;
+
+/** pandas writes 1 as 1.0 in a column that has fractions. */
+const devices = (min: 0 | 1): ValueKind<number> => {
+  const whole = integer('N', min, 64);
+  return {
+    placeholder: 'N',
+    accepts: `${whole.accepts}, or a fraction of one such as 0.5 or 1/3`,
+    range: `${whole.range}, or a fraction from ${DEVICE_FRACTION_MIN}`,
+    read: (value) => {
+      const [text, above, below = 1] = /^(0?\.\d+|\d+(?=\/))(?:\/(\d+))?$/.exec(value) ?? [];
+      const part = text === undefined ? 0 : Number(above) / Number(below);
+      return part >= DEVICE_FRACTION_MIN && part < 1
+        ? part
+        : whole.read(value.replace(/\.0+$/, ''));
+    },
+  };
+};
 
 /** What each of these flags, and a cell of the column that it names, accepts. */
 export const NEED_VALUES = {
@@ -20,7 +47,7 @@ export const NEED_VALUES = {
   ),
   'cpus-per-item': orColumn(integer('N', 1, 4096)),
   'memory-per-item': orColumn(orGrowing(bytes(), { example: '4G,16G', needsUnits: true })),
-  'gpus-per-item': orColumn(integer('N', 1, 64), integer('N', 0, 64)),
+  'gpus-per-item': orColumn(devices(1), devices(0)),
 };
 
 /** The need that each flag gives. */

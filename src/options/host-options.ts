@@ -62,8 +62,10 @@ export interface HostOptions {
     /** The processors of each command, for its thread variables and for `pin`. */
     readonly cpus?: number;
     readonly pin?: PinOptions;
+    /** The least time between two starts of the job's commands on this host. */
+    readonly delayMs?: number;
     /**
-     * Each command has `perItem` of these devices to itself. With `pooled`, the master takes that
+     * Each command has `perItem` of these devices, or that fraction of one. With `pooled`, the master takes that
      * many, and each command gets what its item needs.
      */
     readonly devices?: {

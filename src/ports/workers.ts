@@ -29,6 +29,8 @@ export interface Assignment {
   readonly reservedBytes?: number;
   /** How many devices the command gets, if items differ in that. */
   readonly gpus?: number;
+  /** With `gpus`: their positions among the devices of the master. */
+  readonly devices?: readonly number[];
   /** Where to write output that is too long for the result. If omitted, that output is dropped. */
   readonly spool?: OutputSpool;
 }
@@ -160,6 +162,16 @@ export interface ShutdownOutcome {
   readonly elapsedMs: number;
 }
 
+/** Keeps the starts of commands apart. One lease at a time has the turn to start. */
+export interface StartTurns {
+  /** 0 if `take` may succeed now, otherwise when to ask again. */
+  waitMs(): number;
+  /** False if it is too early. */
+  take(lease: Pick<Assignment, 'item' | 'token'>): boolean;
+  /** The delay begins, if this lease has the turn. The pool calls this for what it is assigned. */
+  end(lease: Pick<Assignment, 'item' | 'token'>): void;
+}
+
 export interface WorkerPool {
   /** Workers are numbered 1..size. */
   readonly size: number;
@@ -168,6 +180,8 @@ export interface WorkerPool {
    * calls `shutdown` alone, and any run may call it before `start` has resolved.
    */
   readonly startsOnDemand?: boolean;
+  /** The master takes a turn before each `assign`. */
+  readonly turns?: StartTurns | undefined;
   /** Disables prefetching, because a worker that is ready now may never ask for another item. */
   readonly takesNoneAhead?: boolean;
   /**

@@ -4,10 +4,11 @@
  */
 import { FlockstepError } from '../records/errors.ts';
 import type { MasterOptions } from '../master/options.ts';
+import { commandsOn, isFraction } from '../records/items/device-shares.ts';
 import { timeText } from '../words/error-text.ts';
 import { devicesHere, type Devices } from '../workers/devices.ts';
 import { allowedProcessors, tasksetHere, type PinOptions } from '../workers/pinning.ts';
-import type { FlagValues } from '../options/flags.ts';
+import { WORKERS_MAX, type FlagValues } from '../options/flags.ts';
 import { isColumn, plainValue } from '../options/values.ts';
 import { itemNeedsOf, type HostCapacity } from '../options/item-needs.ts';
 import { memoryOptionsOf } from '../options/limit-options.ts';
@@ -59,19 +60,27 @@ export const workersThatFit = (
   }
   if (gpus !== undefined) {
     const { deviceMasters = capacity.masters } = capacity;
-    const cause = `each has ${gpus} of ${capacity.devices} devices${among(deviceMasters)}`;
+    const cause = `each has ${Number(gpus.toFixed(3))} of ${capacity.devices} devices${among(deviceMasters)}`;
     if (capacity.devices === 0)
       refuse('--gpus-per-item: there is no device on this host, or in this job');
     if (capacity.devices < gpus)
       refuse(`--gpus-per-item ${gpus}: there are only ${capacity.devices} devices here`);
     // Rounded up, so that no device stays idle. A worker without a device takes no item.
-    lower(Math.ceil(Math.floor(capacity.devices / gpus) / deviceMasters), cause);
+    lower(Math.ceil(commandsOn(capacity.devices, gpus) / deviceMasters), cause);
   }
   const notice =
     why === ''
       ? ''
       : `at most ${fit} instead of ${byProcessors} commands at once on this host: ${why}`;
   return { workers: fit, notice };
+};
+
+/** Without --workers, a fraction of a device asks for the commands that fill all devices. */
+const workersWanted = (values: FlagValues, workers: number, capacity: HostCapacity): number => {
+  const gpus = plainValue(values['gpus-per-item']) ?? 0;
+  if (values.workers !== undefined || !isFraction(gpus)) return workers;
+  const { devices, masters, deviceMasters = masters } = capacity;
+  return Math.min(WORKERS_MAX, Math.ceil(commandsOn(devices, gpus) / deviceMasters));
 };
 
 /**
@@ -133,7 +142,8 @@ export const withResources = (
   const perCommand = values['cpus-per-item'] ?? (values.pin === true ? 1 : undefined);
   const cpus = plainValue(perCommand);
   const needed = cpus === undefined ? values : { ...values, 'cpus-per-item': cpus };
-  const { workers, notice } = workersThatFit(needed, master.workers, capacity);
+  const wanted = workersWanted(values, master.workers, capacity);
+  const { workers, notice } = workersThatFit(needed, wanted, capacity);
   // A master that `run` has started gets its number of workers from `run`, but not its share.
   const siblings = settings.parent === null ? 1 : master.size;
   const needs = itemNeedsOf(values, capacity, { allProcessors: place.processors, siblings });

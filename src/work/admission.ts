@@ -10,6 +10,7 @@
  */
 import type { ClaimLimits } from '../ledger/claims.ts';
 import { shardOf } from '../ledger/rules/ledger.ts';
+import { loadOf, takeDevices } from '../records/items/device-shares.ts';
 import type { ItemState, Lease, Parameters } from '../records/items/item.ts';
 import {
   NO_RESOURCES,
@@ -50,8 +51,10 @@ export class Admission implements ClaimLimits {
   private readonly context: Pick<WorkContext, 'clock' | 'ledger' | 'warn' | 'stop'>;
   private readonly read: ItemNeeds['of'];
   private readonly known = new WeakMap<Parameters, Needs>();
-  /** The leases whose commands are starting or running. */
-  private readonly admitted = new Set<Lease>();
+  /** The leases whose commands are starting or running, with the positions of their devices. */
+  private readonly admitted = new Map<Lease, readonly number[]>();
+  /** The load of each device. A sum would not show whether a whole one is free. */
+  private readonly loads: number[];
   private readonly share: Resources;
   private room: Resources;
   private fullUntilMs = Number.NEGATIVE_INFINITY;
@@ -69,6 +72,7 @@ export class Admission implements ClaimLimits {
     this.capacity = capacity;
     this.share = { ...capacity, cpus: cpuShare };
     this.room = this.share;
+    this.loads = Array.from({ length: capacity.gpus }, () => 0);
     this.seen = [capacity];
   }
 
@@ -83,10 +87,10 @@ export class Admission implements ClaimLimits {
     return raisedNeeds(needs, exhausted?.memory);
   }
 
-  /** What an item takes from this master's share. */
+  /** What an item takes from this master's share, apart from devices. */
   private chargeOf(item: Item): Resources {
     const needs = this.needsOf(item);
-    return { ...needs, cpus: Math.min(needs.cpus, this.share.cpus) };
+    return { ...needs, cpus: Math.min(needs.cpus, this.share.cpus), gpus: 0 };
   }
 
   /** Null until every member has reported, and if a member has no limit on its capacity. */
@@ -135,9 +139,10 @@ export class Admission implements ClaimLimits {
 
   newBudget(): (item: ItemState) => boolean {
     let { room } = this;
+    const loads = [...this.loads];
     return (item) => {
       const needs = this.chargeOf(item);
-      const hasRoom = fitsInto(needs, room);
+      const hasRoom = fitsInto(needs, room) && takeDevices(loads, this.needsOf(item).gpus) !== null;
       if (hasRoom) room = without(room, needs);
       else this.fullUntilMs = this.context.clock.now() + NO_ROOM_MS;
       return hasRoom;
@@ -152,19 +157,28 @@ export class Admission implements ClaimLimits {
   /** Returns false if there is no room, because another request changed the outcome of the claim. */
   admit(lease: Lease): boolean {
     const needs = this.chargeOf(lease);
-    if (!fitsInto(needs, this.room)) {
+    const devices = fitsInto(needs, this.room)
+      ? takeDevices(this.loads, this.needsOf(lease).gpus)
+      : null;
+    if (devices === null) {
       // A claim that is chosen before the release is written would take the same item again.
       this.fullUntilMs = this.context.clock.now() + NO_ROOM_MS;
       return false;
     }
     this.room = without(this.room, needs);
-    this.admitted.add(lease);
+    this.admitted.set(lease, devices);
     return true;
   }
 
+  devicesOf(lease: Lease): readonly number[] {
+    return this.admitted.get(lease) ?? [];
+  }
+
   dismiss(lease: Lease): void {
+    for (const position of this.devicesOf(lease))
+      this.loads[position] = (this.loads[position] ?? 0) - loadOf(this.needsOf(lease).gpus);
     if (!this.admitted.delete(lease)) return;
-    this.room = [...this.admitted].reduce(
+    this.room = [...this.admitted.keys()].reduce(
       (room, each) => without(room, this.chargeOf(each)),
       this.share,
     );

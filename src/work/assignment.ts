@@ -64,7 +64,10 @@ export const assignmentBuilder = (
       ...(admission && { cpus: admission.needsOf(lease).cpus }),
       ...(memoryBytes > 0 && { reservedBytes: memoryBytes }),
       ...(memoryBytes > 0 && enforcesMemory(options) && { memoryBytes }),
-      ...(admission && { gpus: admission.needsOf(lease).gpus }),
+      ...(admission && {
+        gpus: admission.needsOf(lease).gpus,
+        devices: admission.devicesOf(lease),
+      }),
       ...(directory === undefined ? {} : { spool: { directory, bytesMax } }),
     };
   };

@@ -3,7 +3,7 @@
  * traits of a `WorkerPool`, which a program's own pool may combine freely, and may set while it starts.
  */
 import { invariant } from '../records/assert.ts';
-import type { WorkerPool } from '../ports/workers.ts';
+import type { StartTurns, WorkerPool } from '../ports/workers.ts';
 
 /** Only commands that are quicker than this wait at a worker. */
 const QUICK_COMMAND_MS = 25;
@@ -44,7 +44,7 @@ export class Slots {
 
   /** Leases may be claimed before a slot is free. */
   get takesLeasesAhead(): boolean {
-    return this.context.mayTakeAhead && !this.areOnRequest;
+    return this.context.mayTakeAhead && !this.areOnRequest && this.turns === undefined;
   }
 
   /** The workers are a program that adds inputs. */
@@ -57,6 +57,16 @@ export class Slots {
   get wants(): ((item: string) => boolean) | null {
     const { pool } = this.context;
     return pool.wants?.bind(pool) ?? null;
+  }
+
+  /** Undefined unless starts are kept apart. */
+  get turns(): StartTurns | undefined {
+    return this.context.pool.turns;
+  }
+
+  /** With turns, only one lease waits for its start, and the other items stay free for other hosts. */
+  claimableCount(starting: number): number {
+    return Math.min(this.free.length, this.turns === undefined ? Infinity : 1 - starting);
   }
 
   private get isQueuing(): boolean {
@@ -112,6 +122,7 @@ export class Slots {
 
   private allowsMoreThan(open: number): boolean {
     const { pool, mayTakeAhead, masters } = this.context;
+    if (this.turns !== undefined) return false;
     // With one worker in the job, a returned assignment could be overtaken by a later one.
     if (!mayTakeAhead || (pool.size === 1 && masters() === 1)) return false;
     const isQuick = this.recentMs < QUICK_COMMAND_MS;

@@ -7,7 +7,7 @@ import { CommitPath } from '../commit/commit.ts';
 import { invariant } from '../records/assert.ts';
 import { FlockstepError } from '../records/errors.ts';
 import { lossesAlone } from '../ledger/rules/lease.ts';
-import type { CommandResult } from '../ports/workers.ts';
+import type { CommandResult, StartTurns } from '../ports/workers.ts';
 import { assignmentBuilder, type AssignmentBuilder } from './assignment.ts';
 import { failureOf, noCounters, type WorkCounters } from './attempt.ts';
 import { admittedNeeds } from './attempt-limits.ts';
@@ -49,6 +49,8 @@ import { merged } from '../records/merged.ts';
  * transaction.
  */
 const BATCH_DELAY_MS = 80;
+/** How soon a lease that waits for its turn notices a stop, a pause or its cancellation. */
+const TURN_POLL_MS = 250;
 
 const leaseKey = ({ item, token }: Pick<Lease, 'item' | 'token'>): string => `${item} ${token}`;
 
@@ -390,7 +392,8 @@ export class Work {
     if (this.admission?.isFull === true || this.contents.isFull) return;
     if (this.context.workload.holdsClaims) return;
     const ahead = this.slots.takesLeasesAhead ? this.prefetch.leaseCount() : 0;
-    const wanted = Math.min(limit, this.slots.freeCount + ahead - this.queue.length);
+    const free = this.slots.claimableCount(this.starting);
+    const wanted = Math.min(limit, free + ahead - this.queue.length);
     // Busy workers let the queue drain to half, so that each claim takes many leases.
     if (wanted <= 0 || (this.isBusy && wanted < ahead / 2)) return;
     const filter = this.claimFilter(limit);
@@ -535,15 +538,18 @@ export class Work {
     // The file calls above may have hung for longer than the lease lives.
     // So may those of `begin`, or another item's between that check and this function's next step.
     let versionsAtEnd: Running['versionsAtEnd'];
+    const { turns } = this.slots;
+    const isWanted = (): boolean => mayStart(this.gate) && !this.context.ledger.wasRevoked(lease);
     do {
+      if (turns !== undefined) await this.awaitTurn(turns, isOver);
       await this.context.awaitMayStart();
       versionsAtEnd = await this.versions?.begin(lease, opened);
       await this.context.awaitMayStart();
-    } while (this.context.isSilent?.() === true);
-    if (!mayStart(this.gate) || this.context.ledger.wasRevoked(lease))
-      return this.cancelStart(worker, lease, out !== null);
+    } while (this.context.isSilent?.() === true || (isWanted() && turns?.take(lease) === false));
+    if (!isWanted()) return this.cancelStart(worker, lease, out !== null);
     const assignment = 'refusal' in input ? input : this.assignmentOf(lease, input, out);
     if ('refusal' in assignment) {
+      turns?.end(lease);
       this.slots.giveBack(worker);
       this.backlog.noteFailure(0, true);
       if (out !== null) await corpus.discard(lease.item, lease.token);
@@ -557,6 +563,15 @@ export class Work {
     this.interruptions.noteStart(lease);
     pool.assign(worker, workload.equip(worker, assignment));
     this.slots.noteAssigned(worker);
+  }
+
+  private async awaitTurn(turns: StartTurns, isOver: () => boolean): Promise<void> {
+    for (
+      let ms = turns.waitMs();
+      ms > 0 && !isOver() && !this.isHeldBy('user');
+      ms = turns.waitMs()
+    )
+      await this.context.clock.sleep(Math.min(ms, TURN_POLL_MS));
   }
 
   /** Waits for an input that is not yet visible on this host, without occupying a worker. */

@@ -10,7 +10,7 @@ import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, rmSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { delimiter, isAbsolute, join } from 'node:path';
-import { invariant } from '../records/assert.ts';
+import { isFraction, loadOf, takeDevices } from '../records/items/device-shares.ts';
 import { FlockstepError, boundedText, messageOf, storeError } from '../records/errors.ts';
 import type { Assignment, CommandResult } from '../ports/workers.ts';
 import { usesScratch } from '../command/expansion.ts';
@@ -51,6 +51,8 @@ export interface Equipment extends CommandSource {
   /** The processors of each command, unless its assignment says so. */
   readonly cpus?: number;
   readonly pin?: PinOptions;
+  /** The least time between two starts of the job's commands on this machine. */
+  readonly delayMs?: number;
   /** Lets tests use a registry of their own. */
   readonly neighbours?: () => Neighbours;
 }
@@ -126,9 +128,10 @@ export class HostResources {
   private numbers: readonly number[] = [];
   /** The indexes of each worker's devices in `equipment.devices.all`. */
   private readonly devices = new Map<number, readonly number[]>();
-  /** The indexes of the pooled devices, and those of them that running commands have, by lease. */
+  /** The indexes of the pooled devices. */
   private pooled: readonly number[] = [];
-  private readonly lent = new Map<string, readonly number[]>();
+  /** With a fraction of a device for each command: the worker of each assignment, by lease. */
+  private readonly sharers = new Map<string, number>();
   private readonly environments = new Map<number, Record<string, string>>();
   private readonly pinning: Pinning | null;
   /** The workers that have been idle with their processors since the last poll. */
@@ -206,26 +209,37 @@ export class HostResources {
       return {
         ...own,
         numbers: this.numbers,
-        devices: this.reserveDevices(others, own),
+        ...this.reserveDevices(others, own),
         ...this.reserveProcessors(others),
         host: this.hostPid === null ? null : processMark(this.hostPid),
       };
     });
   }
 
-  private reserveDevices(others: readonly Holding[], own: Holding): readonly string[] {
+  private reserveDevices(
+    others: readonly Holding[],
+    own: Holding,
+  ): Pick<Holding, 'devices' | 'deviceFraction'> {
     const { devices } = this.equipment;
-    if (devices === undefined) return [];
-    const { ids } = devices.all;
-    const taken = new Set([...others, own].flatMap((holding) => holding.devices));
-    const free = ids.flatMap((id, index) => (taken.has(id) ? [] : [index]));
-    const lacking = (devices.pooled ?? 0) - this.pooled.length;
+    if (devices === undefined) return { devices: [] };
+    const { all, perItem, pooled = 0 } = devices;
+    const held = [...others, own].flatMap(({ devices: ids, deviceFraction = 1 }) =>
+      ids.map((id) => ({ id, load: loadOf(deviceFraction) })),
+    );
+    const loads = all.ids.map((id) =>
+      held.reduce((sum, each) => sum + (each.id === id ? each.load : 0), 0),
+    );
     // Taken all at once, so that two masters never wait for each other's part.
-    if (free.length < lacking) return [];
-    if (lacking > 0) this.pooled = free.splice(0, lacking);
-    for (let worker = 1; worker <= this.pool.workers && free.length >= devices.perItem; worker += 1)
-      if (!this.devices.has(worker)) this.devices.set(worker, free.splice(0, devices.perItem));
-    return [this.pooled, ...this.devices.values()].flat().map((index) => ids[index] ?? '');
+    if (this.pooled.length < pooled) this.pooled = takeDevices(loads, pooled) ?? [];
+    if (this.pooled.length < pooled) return { devices: [] };
+    for (const worker of this.workers) {
+      const indexes = this.devices.get(worker) ?? takeDevices(loads, perItem);
+      if (indexes !== null) this.devices.set(worker, indexes);
+    }
+    return {
+      devices: [this.pooled, ...this.devices.values()].flat().map((index) => all.ids[index] ?? ''),
+      ...(isFraction(perItem) && { deviceFraction: perItem }),
+    };
   }
 
   /** Only for workers that have their devices, so that two masters never wait for each other. */
@@ -328,13 +342,15 @@ export class HostResources {
   /** Adds the worker's variables to an assignment, and tracks its scratch directory until `release`. */
   equip(worker: number, assignment: Assignment): Assignment {
     this.idle.delete(worker);
+    if (isFraction(this.equipment.devices?.perItem ?? 0))
+      this.spreadOverDevices(worker, leaseKey(assignment));
     const scratch = assignment.environment['FLOCKSTEP_SCRATCH'];
     if (this.usesScratch && scratch !== undefined)
       this.scratches.set(leaseKey(assignment), scratch);
     const environment = {
       ...assignment.environment,
       ...this.environmentOf(worker),
-      ...this.lendDevices(assignment),
+      ...this.pooledDevices(assignment),
       ...(assignment.directory !== undefined && absoluteSearchPath(this.common)),
     };
     return this.withProcessors(worker, merged(assignment, { environment }));
@@ -353,15 +369,27 @@ export class HostResources {
     };
   }
 
-  private lendDevices(assignment: Assignment): Record<string, string> {
+  private pooledDevices({ devices: positions = [] }: Assignment): Record<string, string> {
     const { devices } = this.equipment;
     if (devices?.pooled === undefined) return {};
-    const { gpus = 0 } = assignment;
-    const taken = new Set([...this.lent.values()].flat());
-    const indexes = this.pooled.filter((index) => !taken.has(index)).slice(0, gpus);
-    invariant(indexes.length === gpus, 'an item is assigned only when its devices are free');
-    this.lent.set(leaseKey(assignment), indexes);
-    return devices.all.environment(indexes);
+    return devices.all.environment(this.pooled.filter((_, at) => positions.includes(at)));
+  }
+
+  /** Swaps the worker's share for that of an idle worker whose device runs fewer commands. */
+  private spreadOverDevices(worker: number, lease: string): void {
+    const busy = new Set(this.sharers.values());
+    this.sharers.set(lease, worker);
+    if (busy.has(worker)) return;
+    const deviceOf = (each: number): number | undefined => this.devices.get(each)?.[0];
+    const running = new Map<number | undefined, number>();
+    const countOf = (each: number): number => running.get(deviceOf(each)) ?? 0;
+    for (const each of busy) running.set(deviceOf(each), countOf(each) + 1);
+    const idle = [...this.devices.keys()].filter((each) => !busy.has(each));
+    const best = idle.reduce((a, b) => (countOf(b) < countOf(a) ? b : a), worker);
+    if (best === worker) return;
+    const [own = [], other = []] = [worker, best].map((each) => this.devices.get(each));
+    this.devices.set(worker, other).set(best, own);
+    for (const each of [worker, best]) this.environments.delete(each);
   }
 
   private environmentOf(worker: number): Record<string, string> {
@@ -379,7 +407,7 @@ export class HostResources {
   }
 
   release(result: CommandResult): void {
-    this.lent.delete(leaseKey(result));
+    this.sharers.delete(leaseKey(result));
     this.pinning?.release(leaseKey(result));
     const scratch = this.scratches.get(leaseKey(result));
     if (scratch === undefined) return;

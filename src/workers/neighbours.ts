@@ -45,7 +45,9 @@ export interface Setup {
 
 export interface Holding {
   readonly numbers: readonly number[];
+  /** With `deviceFraction`, a device is listed once for each worker that holds that part of it. */
   readonly devices: readonly string[];
+  readonly deviceFraction?: number;
   readonly processors: readonly number[];
   /** Asks the other masters to give up their idle processors. */
   readonly lacksProcessors?: boolean;
@@ -100,6 +102,23 @@ const sleep = (ms: number): void => {
   Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ms);
 };
 
+/** Runs `part` under the common lock of the registry in `directory`. */
+export const withGuard = <T>(directory: string, part: () => T): T => {
+  const descriptor = openSync(join(directory, GUARD), 'a', 0o600);
+  try {
+    const untilMs = performance.now() + GUARD_MS_MAX;
+    while (tryFlock(descriptor).kind !== 'acquired') {
+      if (performance.now() > untilMs)
+        throw new FlockstepError('E_STORE', `${directory}/${GUARD} stays locked`);
+      sleep(PAUSE_MS);
+    }
+    return part();
+  } finally {
+    releaseFlock(descriptor);
+    closeSync(descriptor);
+  }
+};
+
 interface Dead {
   readonly path: string;
   readonly descriptor: number;
@@ -117,7 +136,7 @@ export class Neighbours {
   constructor(parents?: readonly string[]) {
     this.directory = openRegistry(parents);
     this.path = join(this.directory, `${randomBytes(8).toString('hex')}.json`);
-    this.descriptor = this.withLock(() => {
+    this.descriptor = withGuard(this.directory, () => {
       const descriptor = openSync(this.path, 'wx+', 0o600);
       tryFlock(descriptor);
       return descriptor;
@@ -131,7 +150,7 @@ export class Neighbours {
   /** Atomically updates this master's holding, given the holdings of the other live masters. */
   change(decide: (others: readonly Holding[], own: Holding) => Holding): Holding {
     const dead: Dead[] = [];
-    this.withLock(() => {
+    withGuard(this.directory, () => {
       const others = this.others(dead);
       this.own = decide(others, this.own);
       write(this.descriptor, this.own);
@@ -178,22 +197,6 @@ export class Neighbours {
       }
     }
     return living;
-  }
-
-  private withLock<T>(part: () => T): T {
-    const descriptor = openSync(join(this.directory, GUARD), 'a', 0o600);
-    try {
-      const untilMs = performance.now() + GUARD_MS_MAX;
-      while (tryFlock(descriptor).kind !== 'acquired') {
-        if (performance.now() > untilMs)
-          throw new FlockstepError('E_STORE', `${this.directory}/${GUARD} stays locked`);
-        sleep(PAUSE_MS);
-      }
-      return part();
-    } finally {
-      releaseFlock(descriptor);
-      closeSync(descriptor);
-    }
   }
 }
 

@@ -51,6 +51,7 @@ import { MemoryKills } from './command/memory-kills.ts';
 import { killMarked, signalGroup } from '../process/process-group.ts';
 import { exactEnvironment } from '../process/raw-bytes.ts';
 import { withChanges, type EnvironmentChanges } from './setup-shell.ts';
+import { HostTurns } from './start-turns.ts';
 import { LineSplitter } from '../words/lines.ts';
 import { rawVariables } from '../process/raw-bytes.ts';
 
@@ -118,6 +119,7 @@ export class HostedWorkerPool implements WorkerPool {
   readonly size: number;
   readonly queuesAssignments = true;
   readonly startsOnDemand: boolean;
+  readonly turns: HostTurns | undefined;
   /** Messages of the host that did not match their schema. */
   quarantinedMessages = 0;
   private readonly options: PoolOptions & typeof DEFAULTS;
@@ -154,6 +156,8 @@ export class HostedWorkerPool implements WorkerPool {
     this.options = { ...DEFAULTS, ...options };
     this.size = options.size;
     this.startsOnDemand = options.startsOnDemand ?? false;
+    const { job = '', delayMs = 0 } = options.equipment ?? {};
+    this.turns = delayMs > 0 ? new HostTurns(job, delayMs) : undefined;
     this.assigned = Array.from({ length: options.size }, () => []);
     this.unstarted = new Set(this.assigned.map((_, index) => index + 1));
     this.resources =
@@ -370,7 +374,7 @@ export class HostedWorkerPool implements WorkerPool {
         return this.noteReady(message.worker);
       case 'flockstep-worker-started-v1':
         this.groups.set(`${message.item} ${message.token}`, message.pid);
-        return;
+        return this.turns?.end(message);
       case 'flockstep-worker-result-v1':
         return this.deliver(message);
       case 'flockstep-worker-stop-ack-v1':
@@ -409,6 +413,7 @@ export class HostedWorkerPool implements WorkerPool {
   private deliver(result: CommandResult): void {
     const { worker, item, token } = result;
     this.groups.delete(`${item} ${token}`);
+    this.turns?.end(result);
     const assigned = this.assigned[worker - 1] ?? [];
     const index = assigned.findIndex((each) => each.item === item && each.token === token);
     if (index >= 0) assigned.splice(index, 1);
