@@ -436,8 +436,14 @@ const RESOURCES = {
   ),
   'gpus-per-item': flag(
     NEED_VALUES['gpus-per-item'],
-    'GPUs that one command has to itself, named in CUDA_VISIBLE_DEVICES and its equivalents',
+    'GPUs that one command has to itself, named in CUDA_VISIBLE_DEVICES and its equivalents; with ' +
+      'a fraction such as 0.5, commands share a GPU, whose memory flockstep does not divide',
     { notForAgent },
+  ),
+  delay: flag(
+    seconds(0, ITEM_SECONDS_MAX),
+    'let at least this time pass between two starts of commands on a host (default: none)',
+    { notForAgent, notFromEnvironment: true },
   ),
   setup: flag(
     text('CMD'),
@@ -616,7 +622,7 @@ const ALLOCATIONS = {
   account: flag(text('NAME'), 'the account that pays for the batch jobs'),
   cpus: flag(
     integer('N', 1, 4096),
-    'processors of each batch job (default: the whole node; with --gpus, one for each GPU, or what an item needs)',
+    'processors of each batch job (default: the whole node; with --gpus, one for each GPU or each command that shares it, or what an item needs)',
   ),
   gpus: flag(integer('N', 1, 64), 'GPUs of each batch job'),
   'batch-system': flag(

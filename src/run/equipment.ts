@@ -155,6 +155,7 @@ export const withResources = (
   const threads = sharesThreads ? Math.max(1, Math.floor(capacity.processors / workers)) : cpus;
   const equipment = {
     ...(setup === undefined ? {} : { setup }),
+    ...(values.delay === undefined ? {} : { delayMs: values.delay }),
     ...(threads === undefined ? {} : { cpus: threads }),
     ...(values.pin === true ? { pin: pinOptionsOf(cpus, needs?.cpuShare ?? 1) } : {}),
     ...(all === null ? {} : { devices: { ...devices, all } }),
