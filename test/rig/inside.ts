@@ -2,7 +2,7 @@
  * One rig from its start to its end; the first process of the rig's namespaces. When it ends, for
  * whatever reason, the kernel ends what it has started, and its mounts and networks are gone.
  *
- *   node dist/test/rig/inside.js NAME DIRECTORY RECORD [short|full|latency|calls|locks|commands|operations|faults|shell] [FAULT…]
+ *   node dist/test/rig/inside.js NAME DIRECTORY RECORD [short|full|latency|calls|locks|commands|replaced|operations|faults|shell] [FAULT…]
  *   node dist/test/rig/inside.js NAME DIRECTORY RECORD kmeans PROJECT
  *
  * Everything of the rig stands below PLACE, as whoever is inside sees it: no record names a directory
@@ -31,7 +31,7 @@ import {
 import { runKmeans } from './kmeans.ts';
 import { seeLockKinds } from './lock-kinds.ts';
 import { countOperations } from './operations.ts';
-import { useFromSecondClient } from './second-client.ts';
+import { runAfterReplacement, useFromSecondClient } from './second-client.ts';
 
 const PLACE = '/run/rig';
 const RENEWALS_SHORT = 1;
@@ -146,6 +146,7 @@ const examine = async (
   }
   if (options.depth === 'commands')
     return { ...facts, commands: await step('second client', () => useFromSecondClient(rig)) };
+  if (options.depth === 'replaced') return runAfterReplacement(rig).then(() => facts);
   if (options.depth === 'operations') return { ...facts, operations: await countOperations(rig) };
   if (options.depth === 'calls')
     return { ...facts, calls: await step('durable calls', () => seeDurableCalls(rig)) };

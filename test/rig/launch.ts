@@ -15,6 +15,7 @@ export type Depth =
   | 'items'
   | 'locks'
   | 'commands'
+  | 'replaced'
   | 'operations'
   | 'kmeans'
   | 'faults'

@@ -16,3 +16,13 @@ for (const spec of RIGS.filter(({ name }) => NAMES.includes(name)))
       assert.equal(status, 0, record?.failed);
     },
   );
+
+for (const spec of RIGS.filter(({ name }) => isLong && ['nfs4.2', 'nfs3'].includes(name)))
+  test(
+    `${spec.name}: a run uses the script and the samples that another client has just replaced`,
+    { skip: reasonToSkip(spec) },
+    async () => {
+      const { status, record } = await launchRig(spec.name, 'replaced');
+      assert.equal(status, 0, record?.failed);
+    },
+  );

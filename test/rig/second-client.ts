@@ -147,3 +147,24 @@ export const useFromSecondClient = async ({ clients }: Rig): Promise<Record<stri
   await b.expect(`${withSlurm} flockstep stop out && test -s submitted && test ! -s queue`, 0);
   return { lineSeconds, resultSeconds };
 };
+
+/** The old files live on under other names, so that the second client's handles of them stay valid. */
+const filesOf = (version: string): string => `put() { [ ! -e $1 ] || mv $1 $1~; echo "$2" >$1; }
+  put bin/tool.sh 'echo script-${version} $(cat "$@")'
+  for file in reads/a raw/b ref/genome; do put $file ${version}; done
+  put sheets/all.csv "$(printf 'sample,tag\\na,a-${version}\\nb,b-${version}')"`;
+
+/** One client replaces what a line names, and the other runs the line at once. */
+export const runAfterReplacement = async ({ clients }: Rig): Promise<void> => {
+  const [a, b] = [new User(clients[0]), new User(clients[1])];
+  await a.expect('mkdir bin reads raw ref sheets && ln -s ../raw/b reads/b', 0);
+  const line = `flockstep run --quiet --print --keep-order --rerun changed --table sheets/all.csv \\
+    --with ref=ref/genome -- sh -c 'echo {tag} $(sh bin/tool.sh reads/{sample} {ref})'`;
+  for (const version of ['old', 'new']) {
+    await a.expect(filesOf(version), 0);
+    const rows = ['a', 'b'].map(
+      (tag) => `${tag}-${version} script-${version} ${version} ${version}`,
+    );
+    await b.expect(line, 0, new RegExp(`^${rows.join('\n')}\n`));
+  }
+};
