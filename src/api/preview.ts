@@ -55,6 +55,7 @@ import { withLost } from '../ledger/rules/finished.ts';
 import { finishedItems, lostText } from '../ledger/selection/lost-items.ts';
 import { realStore } from '../job/store/store-port.ts';
 import { RunReasons } from './preview-reasons.ts';
+import { declarationsOf } from '../command/declared-paths.ts';
 
 export interface Names {
   count: number;
@@ -228,7 +229,7 @@ const previewInJob = async (
   const selection = last?.selection ?? next;
   const { command, rerun = null, retryFailed = false, feedback } = options;
   const programs = [...(await programsOf(command)), ...setupAsProgram(setup)];
-  const request = roundRequest(commandIdentity(options), programs, rerun);
+  const request = roundRequest(commandIdentity(options), programs, rerun, declarationsOf(options));
   const round = await previewRound(ports, epoch, request);
   const verdicts = await readVerdicts(ports, states, { ...round, namedFile: namedFileNow });
   const losses = await realStore(ports, inputs.output).findLosses(epoch, finishedItems(states));

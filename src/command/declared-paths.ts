@@ -1,9 +1,12 @@
 /** `--makes`: expands the paths that an item's command is declared to write. */
-import { resolve } from 'node:path';
+import { dirname, resolve } from 'node:path';
+import type { AttemptResult, Declarations } from '../records/items/item.ts';
 import { replacementOf, textOf, withSource, type CommandValues } from './expansion.ts';
 import { parseMakes, slotsIn, type Argument, type CommandSource } from './template.ts';
 
 export interface DeclaredPath {
+  /** The value of `--makes`. */
+  readonly template: string;
   /** Absolute, or relative to where the user stands. It has no final slash. */
   readonly path: string;
   /**
@@ -41,7 +44,7 @@ const whyUnfit = (parts: Argument, path: string, values: CommandValues): string 
 };
 
 /** Parses `--makes`, and returns the function that expands it for an item. */
-export const declaredPathsOf = (source: CommandSource): DeclaredPaths => {
+export const declaredPathsOf = (source: Omit<CommandSource, 'command'>): DeclaredPaths => {
   const parsed = parseMakes(source);
   return (given) => {
     const values = withSource(given, source);
@@ -52,7 +55,79 @@ export const declaredPathsOf = (source: CommandSource): DeclaredPaths => {
       const isOwn = words.length > 0 || source.hasOneItem === true;
       const kind = words.includes('out') ? 'out' : isOwn ? 'own' : 'common';
       const why = kind === 'out' && path === '' ? null : whyUnfit(parts, path, values);
-      return { path, kind, ...(why !== null && { refusal: `--makes ${template}: ${why}` }) };
+      return {
+        template,
+        path,
+        kind,
+        ...(why !== null && { refusal: `--makes ${template}: ${why}` }),
+      };
     });
   };
+};
+
+type DeclaringOptions = Omit<CommandSource, 'command'> & Pick<Declarations, 'items' | 'input'>;
+
+/** What a round stores of `--makes`. Undefined without that option. */
+export const declarationsOf = (options: DeclaringOptions): Declarations | undefined => {
+  const { makes = [], placeholder, shared, hasOneItem, inputPrefixes, items, input } = options;
+  if (makes.length === 0) return undefined;
+  return {
+    makes: [...makes],
+    ...(placeholder !== undefined && { placeholder }),
+    ...(shared !== undefined && {
+      shared: Object.entries(shared).map(([name, path]) => ({ name, path })),
+    }),
+    ...(hasOneItem === true && { hasOneItem }),
+    ...(inputPrefixes !== undefined && { inputPrefixes: [...inputPrefixes] }),
+    ...(items !== undefined && { items }),
+    ...(input !== undefined && { input }),
+  };
+};
+
+export type KnownItem = Pick<CommandValues, 'id' | 'name' | 'origin' | 'parameters' | 'from'>;
+
+/**
+ * Expands `--makes` for an item whose input is not open. A list may name files beside itself or from
+ * the working directory, so a template with the input's path gives a path for each, the likeliest first.
+ */
+export const declaredOfItems = (declared: Declarations): ((item: KnownItem) => DeclaredPath[]) => {
+  const { input, items, shared = [], ...source } = declared;
+  const paths = Object.fromEntries(shared.map(({ name, path }) => [name, path]));
+  const expand = declaredPathsOf({ ...source, shared: paths });
+  const usesPath = slotsIn(parseMakes(source)).some(({ word }) => ['', '.', '//'].includes(word));
+  const bases =
+    input === undefined ? ['.'] : [input, dirname(input), '.'].slice(0, usesPath ? 3 : 1);
+  return (item) => {
+    const name = item.name ?? item.id;
+    const from = item.from ?? (items === 'results' ? [] : undefined);
+    return bases.flatMap((base) =>
+      expand({ ...item, from, out: '/dev/null', path: usesPath ? resolve(base, name) : name }),
+    );
+  };
+};
+
+/** The declarations of the last round. A run without input options does not know the kind of its items. */
+export const presentDeclarations = (
+  rounds: readonly { readonly declared?: Declarations }[],
+): Declarations | undefined => {
+  const last = rounds.at(-1)?.declared;
+  const isSame = (other?: Declarations): boolean =>
+    other?.makes.join('\0') === last?.makes.join('\0');
+  return (
+    last &&
+    (rounds.findLast(({ declared }) => declared?.items && isSame(declared))?.declared ?? last)
+  );
+};
+
+/** The paths that the last round declares for the item of an attempt. Null if it has no `--makes`. */
+export const declaredByAttempts = (
+  rounds: readonly { readonly declared?: Declarations }[],
+): ((result: AttemptResult, item?: string) => DeclaredPath[]) | null => {
+  const declared = presentDeclarations(rounds);
+  if (declared === undefined) return null;
+  const expand = declaredOfItems(declared);
+  return ({ content, name = null, origin, parameters = [] }, item = '') =>
+    expand({ id: content ?? item, name, origin, parameters }).filter(
+      ({ refusal }) => refusal === undefined,
+    );
 };

@@ -277,7 +277,7 @@ const inDirectory = ([program = '', ...rest]: readonly string[], directory: stri
 /** Adds what is the same for all items. */
 export const withSource = (
   values: CommandValues,
-  { shared, inputPrefixes }: CommandSource,
+  { shared, inputPrefixes }: Omit<CommandSource, 'command'>,
 ): CommandValues =>
   (shared ?? inputPrefixes) === undefined
     ? values

@@ -87,8 +87,10 @@ export const parseCommand = (source: CommandSource): Argument[] => {
 export const parseWorkdir = ({ workdir, placeholder }: CommandSource): Argument[] =>
   workdir === undefined ? [] : [split(workdir, placeholder)];
 
-export const parseMakes = ({ makes = [], placeholder }: CommandSource): Argument[] =>
-  makes.map((path) => split(path, placeholder));
+export const parseMakes = ({
+  makes = [],
+  placeholder,
+}: Omit<CommandSource, 'command'>): Argument[] => makes.map((path) => split(path, placeholder));
 
 /** The texts in which braces may name columns. */
 export const textsWithColumns = (source: CommandSource): string[] => {

@@ -10,6 +10,7 @@ import type { Steering } from './steering.ts';
 import { openRound } from '../ledger/selection/rounds.ts';
 import { beginSelection, checkContinued, lastSelection } from '../ledger/selection/selections.ts';
 import { commandIdentity } from '../command/template.ts';
+import { declarationsOf } from '../command/declared-paths.ts';
 
 type Run = Required<Pick<RootValues, 'round' | 'selection'>>;
 
@@ -33,7 +34,12 @@ const beginRun = async (membership: Membership): Promise<Run> => {
   const { options, ports, view, incarnation } = membership;
   const selection = await openSelection(membership);
   const programs = (await ports.programs?.()) ?? [];
-  const request = roundRequest(commandIdentity(options), programs, options.rerun ?? null);
+  const request = roundRequest(
+    commandIdentity(options),
+    programs,
+    options.rerun ?? null,
+    declarationsOf(options),
+  );
   return { round: await openRound(ports, { epoch: view.epoch, incarnation }, request), selection };
 };
 

@@ -1,6 +1,6 @@
 /** The options of a master for `--makes` and `{rel}`. */
 import { resolve } from 'node:path';
-import { parseMakes, slotsIn, type CommandSource } from '../command/template.ts';
+import { parseMakes, slotsIn } from '../command/template.ts';
 import { isWithin } from '../inputs/files/origins.ts';
 import { inputPrefixesOf } from '../inputs/files/source.ts';
 import { refuseUsage } from '../records/errors.ts';
@@ -21,9 +21,9 @@ interface Places {
   readonly dir: string;
 }
 
-const checkDeclaration = (text: string, source: CommandSource, places: Places): void => {
+const checkDeclaration = (text: string, placeholder: string | undefined, places: Places): void => {
   const refuse = (why: string): never => refuseUsage(`--makes ${text}: ${why}`);
-  if (slotsIn(parseMakes({ ...source, makes: [text] })).some(({ word }) => word === 'scratch'))
+  if (slotsIn(parseMakes({ placeholder, makes: [text] })).some(({ word }) => word === 'scratch'))
     refuse('{scratch} is removed after the command');
   const stores = [outputLayout.results, outputLayout.files].map((it) => `${places.output}/${it}`);
   const own = [places.dir, ...stores].find((it) => isWithin(resolve(places.directory, text), it));
@@ -34,20 +34,27 @@ const checkDeclaration = (text: string, source: CommandSource, places: Places): 
 export const pathOptionsOf = (
   parsed: Parsed,
   places: Places,
-): Pick<TaskOptions, 'makes' | 'hasOneItem' | 'inputPrefixes'> => {
+): Pick<TaskOptions, 'makes' | 'hasOneItem' | 'inputPrefixes' | 'items' | 'input'> => {
   const { values, operands } = parsed;
   const makes = [...new Set([values.makes ?? []].flat())];
   if (makes.length > DECLARATIONS_MAX)
     refuseUsage(`--makes may be given at most ${DECLARATIONS_MAX} times`);
   if (makes.length > 0 && (isExploring(parsed) || values.feedback === true))
     refuseUsage('--makes does not fit --feedback or an exploration, whose commands write to {out}');
-  for (const text of makes)
-    checkDeclaration(text, { command: [], placeholder: values.placeholder }, places);
+  for (const text of makes) checkDeclaration(text, values.placeholder, places);
   const usesRel = [...operands, ...makes, values.workdir ?? ''].some((it) => it.includes('{rel'));
+  const { inputs, hasValues } = places;
+  const prefixes = inputs.length === 0 ? undefined : inputPrefixesOf(inputs);
+  if (makes.length === 0) return usesRel && prefixes ? { inputPrefixes: prefixes } : {};
   const gathersAll = values.gather === true && values['group-by'] === undefined;
+  const items =
+    values.from === undefined ? (prefixes ? 'files' : hasValues && 'values') : 'results';
+  const [input] = prefixes?.length === 0 ? inputs : [];
   return {
-    ...(makes.length > 0 && { makes }),
-    ...(makes.length > 0 && gathersAll && !places.hasValues && { hasOneItem: true }),
-    ...(usesRel && places.inputs.length > 0 && { inputPrefixes: inputPrefixesOf(places.inputs) }),
+    makes,
+    ...(gathersAll && !hasValues && { hasOneItem: true }),
+    ...(prefixes && { inputPrefixes: prefixes }),
+    ...(items && { items }),
+    ...(input !== undefined && { input }),
   };
 };

@@ -19,6 +19,9 @@ export interface TaskOptions {
   readonly hasOneItem?: boolean;
   /** What `{rel}` leaves out of an input's name. Only the command line sets it. */
   readonly inputPrefixes?: readonly string[];
+  /** With these, `makes` is expanded for finished items. Only the command line sets them. */
+  readonly items?: 'files' | 'values' | 'results';
+  readonly input?: string;
   /** The absolute path for each name of `--with`. Only the command line sets it. */
   readonly shared?: Readonly<Record<string, string>>;
   /** Environment variables that commands inherit, and that an item's values never override. */

@@ -13,7 +13,7 @@ import { escapeRawBytes } from '../../words/bytes.ts';
 import { editedPrograms } from './versions.ts';
 
 /** The part of a round's record that a run's command line determines. */
-export type RoundRequest = Pick<Round, 'command' | 'sha256' | 'programs' | 'rerun'>;
+export type RoundRequest = Pick<Round, 'command' | 'sha256' | 'programs' | 'rerun' | 'declared'>;
 
 /** How the command of an earlier round differs from the current one. */
 export interface CommandChange {
@@ -39,6 +39,7 @@ export const roundRequest = (
   command: readonly string[],
   programs: readonly Program[],
   rerun: Round['rerun'],
+  declared?: Round['declared'],
 ): RoundRequest => {
   const text = escapeRawBytes(command.join(' ')).replaceAll('\0', '');
   return {
@@ -46,6 +47,7 @@ export const roundRequest = (
     sha256: createHash('sha256').update(JSON.stringify(command)).digest('hex'),
     programs: [...programs],
     rerun,
+    ...(declared && { declared }),
   };
 };
 
@@ -65,6 +67,8 @@ export const continuesRound = (
   hasEnded: boolean,
 ): boolean => {
   if (changeOf(last, request) !== null || last.rerun !== request.rerun) return false;
+  // Other declarations leave the results up to date, but readers take them from the last round.
+  if (last.declared?.makes.join('\0') !== request.declared?.makes.join('\0')) return false;
   if (request.rerun !== null) return !hasEnded;
   // Begin a new round to record programs that the last one lacks, so that their next edit is
   // detected.

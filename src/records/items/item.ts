@@ -1,4 +1,5 @@
 /** The types that describe an item and its lease. The rules that change them are in ledger/rules. */
+import type { Round } from '../generated/round.ts';
 import type { Transaction } from '../generated/transaction.ts';
 import type { ItemInput } from './item-input.ts';
 
@@ -33,6 +34,8 @@ export const UNKNOWN_VERSION = '0'.repeat(64);
 
 /** The name under which the digest of the text of `--setup` stands among the programs. */
 export const SETUP_PROGRAM = '--setup';
+
+export type Declarations = NonNullable<Round['declared']>;
 
 export type Phase = 'pending' | 'leased' | 'committing' | 'done' | 'failed' | 'withdrawn';
 

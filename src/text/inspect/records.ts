@@ -150,7 +150,12 @@ export const describeRetiredResults = ({ epoch, current }: RetiredResults): Desc
 export const describeRound = (round: Round): Description =>
   description(
     `${round.round}, ${round.rerun === null ? 'what is left' : `${round.rerun} items again`}`,
-    [fact('job', round.epoch), fact('command', round.command), fact('begun by', round.incarnation)],
+    [
+      fact('job', round.epoch),
+      fact('command', round.command),
+      ...(round.declared?.makes ?? []).map((path) => fact('makes', path)),
+      fact('begun by', round.incarnation),
+    ],
   );
 
 export const describeAddition = ({ epoch, items, kept }: Addition): Description =>
