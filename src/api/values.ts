@@ -2,15 +2,17 @@
 import { resolve } from 'node:path';
 import { shellSyntaxWarner } from '../command/expansion.ts';
 import { textsWithColumns } from '../command/template.ts';
+import { noticeOfUnnamed } from '../command/unnamed-values.ts';
 import { hashFile } from '../fs/content.ts';
 import { cachedStatus } from '../fs/file-stamp.ts';
 import { copyOf } from '../inputs/copies.ts';
 import { namesFile } from '../inputs/named-files.ts';
-import { filesOf } from '../inputs/values/load.ts';
+import { filesOf, type Loaded } from '../inputs/values/load.ts';
 import { Values } from '../inputs/values/value-inputs.ts';
 import type { MasterOptions } from '../master/options.ts';
 import type { HostOptions } from '../options/host-options.ts';
 import { silentLog } from '../ports/log.ts';
+import { refuseUsage } from '../records/errors.ts';
 import { checkColumns } from '../steps/columns.ts';
 import { allEntries } from '../steps/source.ts';
 import { inputsAmong } from '../steps/step-inputs.ts';
@@ -18,7 +20,7 @@ import type { Step, Table } from '../steps/step.ts';
 
 /** Null if the job has no values. Throws E_USAGE. */
 export const checkedValues = async (
-  { values: spec = null, copies, log = silentLog }: HostOptions,
+  { values: spec = null, copies, watch, log = silentLog }: HostOptions,
   options: MasterOptions,
   step: Step | null,
 ): Promise<Values | null> => {
@@ -28,15 +30,28 @@ export const checkedValues = async (
     remark: (text: string) => log.info({ isForPeople: true }, text),
     copies,
   };
+  const hasFiles = spec?.kind === 'combinations' && spec.multiplies === 'files';
+  const hasResults = step !== null && step.from.length > 0;
+  const onColumns = ({ columns, added = [] }: Pick<Loaded, 'columns' | 'added'>): void => {
+    const others = hasResults ? 'results' : hasFiles ? 'files' : 'values';
+    const notice = noticeOfUnnamed(options, { others, columns, added });
+    if (notice?.isPassed === true) common.remark(notice.text);
+    else if (notice !== null) log.warn({ overridesQuiet: true }, notice.text);
+  };
   // Only a master that may become the root checks the values, because only the root reads them.
   const checks = (options.rank ?? 0) === 0;
-  if (step === null || step.from.length === 0) {
-    const onValues = shellSyntaxWarner(options, namesFile, (text, fields) =>
-      log.warn(fields, text),
+  if (!hasResults) {
+    const onValues = shellSyntaxWarner(
+      options,
+      namesFile,
+      (text, fields) => log.warn(fields, text),
+      hasFiles ? [] : undefined,
     );
-    const ofItems = { onValues, needs: options.needs, nameTemplate: step?.nameTemplate };
+    const ofItems = { onValues, onColumns, needs: options.needs, nameTemplate: step?.nameTemplate };
     const values = spec && new Values(spec, { ...common, ...ofItems });
-    if (checks) await values?.check();
+    const isRegular = checks && (await values?.check());
+    if (checks && isRegular === false && watch === true)
+      refuseUsage('--watch needs its values in a file, because each master may have to read them');
     return values;
   }
   // The rows are only a part of the items, which the step names and checks.
@@ -45,7 +60,7 @@ export const checkedValues = async (
   if (trial === null) await checkColumns(step, null);
   else if (checks && (await trial.check()))
     await checkColumns(step, inputsAmong(await allEntries(trial.scan({ rank: 0, size: 1 }))));
-  return spec && new Values(spec, ofRows);
+  return spec && new Values(spec, { ...ofRows, onColumns });
 };
 
 /** The limit of the schema. */

@@ -11,7 +11,7 @@
  *                       or the path that --with calls x
  *   {x/} {x//} …        the same parts of that parameter
  *
- * If no placeholder occurs, `{}` is appended, as xargs does. Several values become separate
+ * If no placeholder occurs, `{}` is appended, as xargs does, and after a file its values. Several values become separate
  * arguments where `{}` is a whole argument, and are joined by a space inside a longer one.
  *
  * Anything else in braces passes unchanged, as do braces after a dollar sign. A command that needs a
@@ -24,7 +24,7 @@
  * workers/command/check.ts checks whether the program exists.
  */
 import type { Parameters } from '../records/items/item.ts';
-import { valuesOf, variablesOf } from '../records/items/values.ts';
+import { inputFileOf, valuesOf, variablesOf } from '../records/items/values.ts';
 import { shortened } from '../words/error-text.ts';
 import { holdsSyntax, limitAgainst, quoted, type Limit, type Place } from './shell/quoting.ts';
 import { bytesOfText, escapeRawBytes, hasRawBytes } from '../words/bytes.ts';
@@ -85,10 +85,25 @@ const PARTS: Readonly<Record<string, (text: string) => string>> = {
   '/.': (path) => withoutExtension(baseName(path)),
 };
 
+/** Whether `{}` is a path although the item may have values. */
+const hasPath = ({
+  parameters,
+  from,
+}: { readonly parameters?: Parameters | undefined } & Pick<CommandValues, 'from'>): boolean =>
+  from !== undefined || inputFileOf(parameters) !== undefined;
+
 /** The replacement of `{}`. */
 const textsOf = ({ path, parameters, from }: CommandValues): readonly string[] => {
-  const values = from === undefined ? valuesOf(parameters) : [];
+  const values = hasPath({ parameters, from }) ? [] : valuesOf(parameters);
   return values.length === 0 ? [path] : values.map(({ value }) => value);
+};
+
+/** What a command without placeholders gets. A file is followed by its values. */
+const appendedOf = (values: CommandValues): readonly string[] => {
+  const file = inputFileOf(values.parameters);
+  const further =
+    file === undefined ? [] : valuesOf(values.parameters).filter((each) => each !== file);
+  return [...textsOf(values), ...further.map(({ value }) => value)];
 };
 
 const isShared = ({ shared }: CommandValues, name: string): boolean =>
@@ -108,6 +123,8 @@ export const checkSharedNames = (shared: readonly string[], columns: readonly st
 /** Undefined for an item of values. */
 const relativeOf = (values: CommandValues): string | undefined => {
   const { name = null, origin, inputPrefixes, from, parameters } = values;
+  const file = inputFileOf(parameters);
+  if (file !== undefined) return relativePathOf({ ...file, name: file.value, inputPrefixes });
   const isValues = (inputPrefixes ?? from) === undefined && valuesOf(parameters).length > 0;
   return name === null || isValues ? undefined : relativePathOf({ name, origin, inputPrefixes });
 };
@@ -136,7 +153,7 @@ export const replacementOf = (
   }
   const { adopted = false, stored = false, name = null } = values;
   const isCopy = (adopted || stored || values.from !== undefined) && name !== null;
-  return (isCopy ? [name] : textsOf(values)).map(cut);
+  return (isCopy ? [inputFileOf(values.parameters)?.value ?? name] : textsOf(values)).map(cut);
 };
 
 /** Returns '' if `command` can be expanded, and otherwise a message for the user. */
@@ -218,7 +235,7 @@ const isValue = ({ word }: Slot, values: CommandValues): boolean =>
   !DIRECTORIES.includes(word) &&
   !isShared(values, PART.exec(word)?.[1] ?? word) &&
   (!/^rel\.?$/.test(word) || parameterOf(values, 'rel') !== undefined) &&
-  (values.from === undefined || (word !== '' && !Object.hasOwn(PARTS, word))) &&
+  (!hasPath(values) || (word !== '' && !Object.hasOwn(PARTS, word))) &&
   valuesOf(values.parameters).length > 0;
 
 /** Whether a value is the path of an existing file. */
@@ -252,7 +269,9 @@ const inScript = (
 export const withAbsolutePaths = (values: CommandValues, namesFile: NamesFile): CommandValues => {
   const absolute = (text: string): string =>
     isRelativePath(text, namesFile) ? fromHere(text) : text;
-  const parameters = values.parameters?.map((each) => ({ ...each, value: absolute(each.value) }));
+  const parameters = values.parameters?.map((each) =>
+    each.origin === undefined ? { ...each, value: absolute(each.value) } : each,
+  );
   return { ...values, path: absolute(values.path), ...(parameters && { parameters }) };
 };
 
@@ -319,7 +338,7 @@ export const commandExpander = (
       }
       argv.push(...words);
     }
-    if (!isNamed) argv.push(...textsOf(absolute));
+    if (!isNamed) argv.push(...appendedOf(absolute));
     return workdir === undefined ? { argv } : inDirectory(argv, textOf(workdir, typed));
   };
 };

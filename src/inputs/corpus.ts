@@ -3,6 +3,7 @@
  *
  *   inputs/files/file-inputs.ts     inputs that are files
  *   inputs/values/value-inputs.ts   inputs that are values
+ *   inputs/files/multiplied.ts      each file with each of the values
  *   inputs/kept.ts                  inputs submitted while the job runs
  *   commit/result-store.ts          the output of commands
  *
@@ -26,6 +27,7 @@ import { outputLayout } from '../records/output-layout.ts';
 import type { InputSource } from './files/source.ts';
 import { InputStore, openStored } from './files/store.ts';
 import { Inputs, type InputsOptions } from './files/file-inputs.ts';
+import { MultipliedFiles, openFile } from './files/multiplied.ts';
 import { KeptContents, type Kept } from './kept.ts';
 import { RealOutputFiles } from '../fs/output-files.ts';
 import { moveBesideLog } from '../fs/unpublished-output.ts';
@@ -42,7 +44,7 @@ export interface CorpusOptions extends Partial<Omit<InputsOptions, 'bytesMax' | 
   /** The output directory on this host. It must exist. */
   readonly output: string;
   readonly input: InputSource | readonly InputSource[];
-  /** If set, the items are these values instead of files. */
+  /** If set, the items are these values, or each file with each of them. */
   readonly values?: Values | null;
   /** The results of other jobs, and what all items share. */
   readonly step?: StepSource | undefined;
@@ -71,6 +73,7 @@ export class RealCorpus extends ResultStore implements CorpusPort {
   private readonly output: string;
   private readonly inputs: Inputs;
   private readonly values: Values | null;
+  private readonly product: MultipliedFiles | null;
   private readonly catalog: SourceCatalog;
   private readonly kept: KeptContents;
   private readonly optionsDigest: string | undefined;
@@ -114,6 +117,8 @@ export class RealCorpus extends ResultStore implements CorpusPort {
       },
       options.store ?? new InputStore({ root: directory, epoch, bytesMax }),
     );
+    this.product =
+      this.values?.multipliesFiles === true ? new MultipliedFiles(this.inputs, this.values) : null;
     this.kept = new KeptContents(output, bytesMax);
   }
 
@@ -131,7 +136,8 @@ export class RealCorpus extends ResultStore implements CorpusPort {
 
   enterJob(job: EnteredJob): void {
     this.enterStep(job);
-    this.inputs.roots.job = this.step?.job ?? job;
+    const entered = this.step?.job ?? job;
+    this.inputs.roots.job = this.product?.enter(entered) ?? entered;
   }
 
   private enterStep(job: EnteredJob | null): void {
@@ -147,17 +153,17 @@ export class RealCorpus extends ResultStore implements CorpusPort {
     // A rank beyond the size has an empty share.
     const isEmpty = this.skipsPipes && this.sources() === null;
     const share = isEmpty ? { ...given, rank: given.size } : given;
-    return this.values?.scan(share, this.catalog) ?? this.inputs.scan(share);
+    return (this.product ?? this.values)?.scan(share, this.catalog) ?? this.inputs.scan(share);
   }
 
   sources(): string | null {
     if (this.isStep() && this.values === null) return this.optionsDigest ?? null;
-    return (this.values ?? this.inputs).sources();
+    return (this.product ?? this.values ?? this.inputs).sources();
   }
 
   async open(item: OpenedItem): Promise<OpenedContent> {
     if (item.adopted) return openStored(`${this.output}/${outputLayout.file(item.id)}`, item.id);
-    const opened = await this.inputs.open(item);
+    const opened = await openFile(this.inputs, item);
     if (this.step === undefined || !('changed' in opened)) return opened;
     return { changed: await this.step.withKey(opened.changed) };
   }

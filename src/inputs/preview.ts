@@ -126,7 +126,9 @@ export const preview = async (
       else items += 1;
   const corpus = corpusOf(itemBytesMax);
   const first: CommandValues[] = [];
-  let seen = 0;
+  // A file that is refused makes no items, so all files are read if values multiply them.
+  const readsAll = options.values?.multipliesFiles === true;
+  let [seen, found] = [0, 0];
   const refusedNames = new Set(refused.map(({ name }) => name));
   const only = (name: string, origin?: string): boolean => {
     seen += 1;
@@ -134,7 +136,7 @@ export const preview = async (
       const parameters: Parameters = [{ name: PLACE, value: `${seen}` }];
       onOpen?.(parameters, { name, origin, parameters });
     }
-    return seen <= count || (onOpen !== undefined && !hasFiles);
+    return readsAll || seen <= count || (onOpen !== undefined && !hasFiles);
   };
   for await (const entry of corpus.scan({ ...ALL, only })) {
     if (entry.kind === 'refused' && !refused.some(({ name }) => name === entry.name)) {
@@ -144,9 +146,10 @@ export const preview = async (
     if (entry.kind !== 'input') continue;
     const { name, origin, parameters } = entry.input;
     if (!hasFiles) onOpen?.(parameters ?? [], { name, origin, parameters });
-    if (!hasFiles && seen > count) continue;
+    found += 1;
+    if (!hasFiles && (readsAll ? found : seen) > count) continue;
     const values = await commandValuesOf(corpus, entry.input, output);
     if (values !== null) first.push(values);
   }
-  return { items: hasFiles ? items : seen, first, refused };
+  return { items: hasFiles ? items : readsAll ? found : seen, first, refused };
 };

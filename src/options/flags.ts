@@ -140,6 +140,11 @@ const PARAMETERS = {
     'each row of a table (CSV, TSV, JSON Lines or .xlsx) is an item, and {column} is its value',
     { notForAgent },
   ),
+  header: flag(
+    { ...choice(':', [':']), accepts: 'only a colon; for a table, see --header-line' },
+    'the first value after each ::: is the name of its column, as in GNU parallel',
+    { notForAgent, notFromEnvironment: true },
+  ),
   'no-header': toggle('the table has no column names: its values are {1}, {2} and so on', {
     notForAgent,
   }),

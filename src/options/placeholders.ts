@@ -1,17 +1,23 @@
 /** Compares the placeholders of a command with what its command line says about the items. */
 import { foreignPlaceholders } from '../command/foreign-placeholders.ts';
-import { beginOfSources, sourcesOf } from '../records/items/combinations.ts';
+import { sourcesOf } from '../records/items/combinations.ts';
+import { leavesGroupsToCommand, splitOperands } from './groups.ts';
 import type { Parsed } from './parse.ts';
 
+const LEFT_TO_COMMAND =
+  'the command seems to be GNU parallel, so it gets ::: and the values after it as arguments';
+
 /** These warnings ignore --quiet, because the items would count as done with a wrong command. */
-export const placeholderWarnings = ({ command, values, operands }: Parsed): string[] => {
-  if (command.takesCommand !== true || values.placeholder !== undefined) return [];
-  // Tables and steps check the positions once they know their columns.
-  if ((values.table ?? values.from) !== undefined) return foreignPlaceholders(operands, Infinity);
-  if (values.input !== undefined) return foreignPlaceholders(operands, 0);
-  if (values['each-line'] !== undefined) return foreignPlaceholders(operands, 1);
-  const at = beginOfSources(operands);
-  return at < 0
-    ? foreignPlaceholders(operands, Infinity)
-    : foreignPlaceholders(operands.slice(0, at), sourcesOf(operands.slice(at)).length);
+export const placeholderWarnings = (parsed: Parsed): string[] => {
+  const { values } = parsed;
+  if (parsed.command.takesCommand !== true) return [];
+  const left = leavesGroupsToCommand(parsed) ? [LEFT_TO_COMMAND] : [];
+  if (values.placeholder !== undefined) return left;
+  const { command, combinations } = splitOperands(parsed);
+  const count = sourcesOf(combinations).length + (values['each-line'] === undefined ? 0 : 1);
+  // Tables, steps and named groups check the positions once they know their columns.
+  const isKnown =
+    (values.table ?? values.from ?? values.header) === undefined &&
+    (count > 0 || values.input !== undefined);
+  return [...left, ...foreignPlaceholders(command, isKnown ? count : Infinity)];
 };

@@ -6,14 +6,15 @@ import { dirname, extname, join, resolve } from 'node:path';
 import { refuseUsage } from '../records/errors.ts';
 import { storedCopies } from '../allocations/stored-inputs.ts';
 import type { HostOptions, StepHostOptions } from './host-options.ts';
-import type { ValuesSpec } from '../inputs/values/load.ts';
+import { filesOf, type ValuesSpec } from '../inputs/values/load.ts';
 import type { TableOptions } from '../inputs/values/table.ts';
-import { beginOfSources, sourcesOf } from '../records/items/combinations.ts';
+import { sourcesOf } from '../records/items/combinations.ts';
 import { MASTER_DEFAULTS, type MasterOptions } from '../master/options.ts';
 import { isOneOfSeveral, type Launched } from '../site/launcher.ts';
 import type { Parsed } from './parse.ts';
 import { FLAGS, optionsOfFlags, WORKERS_MAX, type FlagValues } from './flags.ts';
 import { isColumn, plainValue } from './values.ts';
+import { checkGroups, splitOperands, withNamedPositions } from './groups.ts';
 import { limitOptionsOf } from './limit-options.ts';
 import { stepOptionsOf } from './step-options.ts';
 import { pickFlags, toArguments, type JobFlags } from './job-spec.ts';
@@ -141,7 +142,7 @@ export const STDIN = /^(?:\/dev\/stdin|\/(?:dev|proc\/self)\/fd\/0)$/;
 
 const fileOf = (path: string): string => (STDIN.test(path) ? '-' : path);
 
-/** Where the items come from. At most one of `inputs` and `values` is given. */
+/** Where the items come from. With both `inputs` and `values`, each file runs with all values. */
 interface Sources {
   readonly inputs: readonly string[];
   readonly values: ValuesSpec | null;
@@ -182,9 +183,38 @@ const tableOptionsOf = (values: FlagValues): TableOptions => {
   };
 };
 
-export const sourcesOfItems = ({ values, operands, command: { name } }: Parsed): Sources => {
+/** `combinations` are the `:::` arguments. With `--header`, lines alone are a group too. */
+const valuesSpecOf = (values: FlagValues, combinations: readonly string[]): ValuesSpec | null => {
+  const { 'each-line': lines, table: file, null: endsWithNul = false } = values;
+  const options = tableOptionsOf(values);
+  const table =
+    file === undefined ? null : ({ kind: 'table', file: fileOf(file), ...options } as const);
+  const hasHeader = values.header !== undefined;
+  if (combinations.length === 0 && lines === undefined) return table;
+  if (combinations.length === 0 && lines !== undefined && !hasHeader)
+    return { kind: 'lines', file: fileOf(lines), endsWithNul };
+  const words = lines === undefined ? combinations : ['::::', lines, ...combinations];
+  const sources = sourcesOf(words).map(({ from, ...source }) => ({
+    ...source,
+    from: 'file' in from ? { file: fileOf(from.file) } : from,
+  }));
+  if (sources.some(({ from }) => 'words' in from && from.words.length === 0))
+    return refuseUsage('a ::: is followed by no values');
+  const others = values.input === undefined ? lines && 'lines' : 'files';
+  return {
+    kind: 'combinations',
+    sources,
+    endsWithNul,
+    ...(hasHeader && { hasHeader }),
+    ...(table && { table }),
+    ...(others && { multiplies: others }),
+  };
+};
+
+export const sourcesOfItems = (parsed: Parsed): Sources => {
+  const { values, operands } = parsed;
   const inputs = [values.input ?? []].flat().map(fileOf);
-  const { 'each-line': lines, table, null: endsWithNul = false } = values;
+  const { 'each-line': lines, table } = values;
   const given = [
     ...(inputs.length > 0 ? ['--input'] : []),
     ...(lines === undefined ? [] : ['--each-line']),
@@ -193,27 +223,21 @@ export const sourcesOfItems = ({ values, operands, command: { name } }: Parsed):
   ];
   if (given.length > 1)
     return refuseUsage(`${given.join(' and ')} exclude each other: items come from one of them`);
-  if (values.from !== undefined && given.length > 0 && beginOfSources(operands) >= 0)
-    refuseUsage(`--from combines with ${given.join()} or with :::, but not with both`);
   checkGlob(inputs.at(-1), operands);
-  const options = tableOptionsOf(values);
-  const plain = { inputs, values: null, command: operands, combinations: [] };
-  if (lines !== undefined)
-    return { ...plain, values: { kind: 'lines', file: fileOf(lines), endsWithNul } };
-  if (table !== undefined)
-    return { ...plain, values: { kind: 'table', file: fileOf(table), ...options } };
-  if (inputs.length > 0 || name === 'agent') return plain;
-  const at = beginOfSources(operands);
-  if (at < 0) return plain;
-  const combinations = operands.slice(at);
-  const sources = sourcesOf(combinations).map(({ from, ...source }) => ({
-    ...source,
-    from: 'file' in from ? { file: fileOf(from.file) } : from,
-  }));
-  if (sources.some(({ from }) => 'words' in from && from.words.length === 0))
-    return refuseUsage('a ::: is followed by no values');
-  const spec: ValuesSpec = { kind: 'combinations', sources, endsWithNul };
-  return { ...plain, values: spec, command: operands.slice(0, at), combinations };
+  const { command, combinations } = splitOperands(parsed);
+  checkGroups(parsed, combinations);
+  const spec = valuesSpecOf(values, combinations);
+  if (spec?.kind !== 'combinations') return { inputs, values: spec, command, combinations };
+  if (given.length > 0 && [...inputs, ...filesOf(spec)].filter((path) => path === '-').length > 1)
+    refuseUsage('only one list can come from standard input: write the other to a file');
+  const hasPositions =
+    spec.hasHeader === true && (values.from ?? values.placeholder ?? table) === undefined;
+  return {
+    inputs,
+    values: spec,
+    command: hasPositions ? withNamedPositions(command, spec.sources) : command,
+    combinations,
+  };
 };
 
 /** A command line without any input option continues the last selection of the job that is there. */
@@ -312,7 +336,7 @@ export const settingsOf = (parsed: Parsed, launched: Launched, host: HostFacts):
   if (isAgent && inputs.includes('-'))
     return refuseUsage('--input - cannot be: standard input is the client’s');
   const isReadOnce =
-    items.values !== null || (inputs.length > 0 && inputs.every((path) => path === '-'));
+    inputs.length === 0 ? items.values !== null : inputs.every((path) => path === '-');
   if (values.watch === true && isReadOnce)
     return refuseUsage('--watch needs a directory as --input: a list is read once');
   if (values['watch-idle'] !== undefined && values.watch !== true)

@@ -74,7 +74,8 @@ const PLACEHOLDERS: Topic = {
     value; if it has several, each is an argument of its own. \`CMD ::: a b ::: 1 2\` runs all four
     combinations, as GNU parallel does, and {1} and {2} are the first and the second value. \`::::
     FILE\` takes the values from the lines of a file. \`:::+\` pairs values instead of combining
-    them: \`::: a b :::+ 1 2\` runs only \`a 1\` and \`b 2\`.
+    them: \`::: a b :::+ 1 2\` runs only \`a 1\` and \`b 2\`. Beside --input, --table or
+    --each-line, each item runs once for each combination; with --input, {} is still the file.
 
     With --from, {} is a directory with the stdout and the files of the earlier item, whose name and
     values the item keeps.
@@ -232,7 +233,7 @@ const STEERING_COMMANDS: readonly CommandSpec[] = [
     ],
     flags: [
       ...(['input', 'include', 'exclude', 'null', 'max-item-bytes', 'rehash'] as const),
-      ...(['each-line', 'table', 'no-header', 'header-line', 'sheet'] as const),
+      ...(['each-line', 'table', 'header', 'no-header', 'header-line', 'sheet'] as const),
       ...(['skip-hidden-rows', 'retry-failed'] as const),
       ...STEERS_JOB.flags,
     ],

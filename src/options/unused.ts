@@ -48,6 +48,12 @@ const RULES: readonly Rule[] = [
     holds: (values) =>
       values.from !== undefined && values.gather !== true && values['group-by'] === undefined,
   },
+  {
+    flags: ['header'],
+    why: 'without ::: or --each-line',
+    holds: (values, { operands }) =>
+      values['each-line'] === undefined && beginOfSources(operands) < 0,
+  },
   { flags: ['rehash'], why: 'without --input', holds: ({ input }) => input === undefined },
   {
     flags: ['null'],

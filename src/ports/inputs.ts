@@ -101,6 +101,8 @@ export interface OpenedItem {
   readonly modifiedNs?: string | undefined;
   readonly inode?: string | undefined;
   readonly unhashed?: true | undefined;
+  /** They name the file, if the item is a file with values. */
+  readonly parameters?: Parameters | undefined;
 }
 
 /** The input was removed, or this host does not see it. */

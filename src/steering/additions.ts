@@ -3,7 +3,7 @@
  * request names it. Its items then belong to every selection with the same input options, so that
  * the command line which began a job resumes all of it.
  */
-import { capabilityMark } from '../records/capabilities.ts';
+import { capabilityMark, marksOfValues } from '../records/capabilities.ts';
 import { FlockstepError } from '../records/errors.ts';
 import { sealedDigest, sealRecord } from '../records/envelope.ts';
 import { acceptedAdditions } from '../records/legacy/steering.ts';
@@ -53,6 +53,7 @@ export const storeAddition = async (
   if (bytes.length > BOUND.maxBytes) throw tooMany;
   const digest = sealedDigest(bytes);
   if (kept !== undefined) await directory.makeDirectory(capabilityMark('kept-items'));
+  for (const mark of marksOfValues(items)) await directory.makeDirectory(mark);
   await directory.makeDirectory(layout.additions(epoch));
   await directory.createOnce(layout.addition(epoch, digest), bytes, BOUND);
   return digest;

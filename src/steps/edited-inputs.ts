@@ -17,7 +17,7 @@ import { LedgerFollower } from '../ledger/follower.ts';
 import { readSources } from '../ledger/selection/source-catalog.ts';
 import { readRecord } from '../ports/record-reader.ts';
 import { isUnhashedContent, unhashedContent } from '../records/items/item-key.ts';
-import { valuesOf } from '../records/items/values.ts';
+import { inputFileOf, valuesOf } from '../records/items/values.ts';
 import { layout } from '../records/layout.ts';
 import { identityRuleOf } from '../records/legacy/identity-rule.ts';
 import { HASHED_BYTES_MAX } from '../records/limits.ts';
@@ -63,12 +63,14 @@ const firstDiffering = async (files: readonly Touched[]): Promise<string | null>
 export const editedInput = async (job: JobReader): Promise<string | null> => {
   const origins = await originsOf(job);
   if (origins === null) return null;
-  const touched: Touched[] = [];
+  const touched = new Map<string, Touched>();
   for await (const change of new LedgerFollower(job.ports).changes()) {
     await yieldIfDue();
     if (change.kind !== 'ended' || !change.isCurrent || change.status !== 'done') continue;
-    const { origin, content, startedAt, parameters } = endedResult(change);
-    if (origin === null || startedAt === null || valuesOf(parameters).length > 0) continue;
+    const { origin: own, content, startedAt, parameters } = endedResult(change);
+    const origin =
+      valuesOf(parameters).length === 0 ? own : (inputFileOf(parameters)?.origin ?? null);
+    if (origin === null || startedAt === null) continue;
     const path = isOncePerContent(origin) ? undefined : origins.locate(origin)?.path;
     const status = path === undefined ? null : freshStatus(path);
     if (path === undefined || status?.isFile() !== true) continue;
@@ -76,10 +78,11 @@ export const editedInput = async (job: JobReader): Promise<string | null> => {
     const { bytes, ...stamp } = stampOf(status);
     const [modifiedNs, atNs] = [BigInt(stamp.modifiedNs), touchedNs(status)];
     if (atNs < startedNs) continue;
-    if (!isUnhashedContent(origin, content)) touched.push({ origin, path, content, bytes, atNs });
+    if (!isUnhashedContent(origin, content))
+      touched.set(`${content}${origin}`, { origin, path, content, bytes, atNs });
     // A copy by tar has another key, but an old time.
     else if (modifiedNs > startedNs && unhashedContent(origin, { bytes, modifiedNs }) !== content)
       return origin;
   }
-  return firstDiffering(touched);
+  return firstDiffering([...touched.values()]);
 };

@@ -73,7 +73,9 @@ const outputsOf = (match: Match, labels: readonly string[]): string =>
 
 export const itemOfMatch = (match: Match, labels: readonly string[]): StepItem => {
   const [{ name, origin }] = match;
-  const named = { name, parameters: parametersOf(match) };
+  // The file of an earlier item is only a column here.
+  const parameters = parametersOf(match).map(({ origin: _, ...column }) => column);
+  const named = { name, parameters };
   const id = contentOf(named, origin, outputsOf(match, labels));
   return { ...named, origin, id, bytes: 0, from: referencesOf(match) };
 };

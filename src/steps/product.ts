@@ -5,23 +5,25 @@ import { ItemNames, NAME_CHARACTERS_MAX } from '../command/item-names.ts';
 import type { FoundInput } from '../ports/inputs.ts';
 import { refuseUsage } from '../records/errors.ts';
 import type { Parameters } from '../records/items/item.ts';
-import { PLACE, placeOf, valuesOf } from '../records/items/values.ts';
+import { PLACE, VALUES_BYTES_MAX, placeOf, valuesOf } from '../records/items/values.ts';
 import { shortened } from '../words/error-text.ts';
 import type { Named } from './earlier-results.ts';
 import { PARAMETERS_MAX, type StepItem } from './items.ts';
 import type { Step } from './step.ts';
 
-/** The values of one item must fit into one transaction of the ledger. */
-const CHARACTERS_MAX = 64 * 1024;
-
 const numberOf = (column: string): number => (/^[1-9][0-9]*$/.test(column) ? Number(column) : 0);
 
-/** A row whose columns are 1, 2 and so on continues the earlier numbers, as another `:::` would. */
+/** Last columns that are called 1, 2 and so on continue the earlier numbers, as another `:::` would. */
 const joinedValues = (earlier: Parameters, row: Parameters): Parameters => {
-  const isNumbered = row.every(({ name }, at) => numberOf(name) === at + 1);
+  const first = row.length - numberOf(row.at(-1)?.name ?? '');
+  const isNumbered =
+    first >= 0 && row.slice(first).every(({ name }, at) => numberOf(name) === at + 1);
   const last = Math.max(0, ...earlier.map(({ name }) => numberOf(name)));
   const added = isNumbered
-    ? row.map(({ value }, at) => ({ name: `${last + at + 1}`, value }))
+    ? row.map(({ name, value }, at) => ({
+        name: at < first ? name : `${last + at - first + 1}`,
+        value,
+      }))
     : row;
   for (const { name } of added)
     if (earlier.some((each) => each.name === name))
@@ -30,9 +32,9 @@ const joinedValues = (earlier: Parameters, row: Parameters): Parameters => {
       );
   const values = [...earlier, ...added];
   const characters = values.reduce((sum, { value }) => sum + value.length, 0);
-  if (values.length >= PARAMETERS_MAX || characters > CHARACTERS_MAX)
+  if (values.length >= PARAMETERS_MAX || characters > VALUES_BYTES_MAX)
     refuseUsage(
-      `a combined item has more than ${PARAMETERS_MAX - 1} values or ${CHARACTERS_MAX} characters`,
+      `a combined item has more than ${PARAMETERS_MAX - 1} values or ${VALUES_BYTES_MAX} characters`,
     );
   return values;
 };

@@ -62,7 +62,8 @@ const valuesFrom = (values: ValuesSpec, replace: (path: string) => string): Valu
   const sources = values.sources.map((source) =>
     'file' in source.from ? { ...source, from: { file: replace(source.from.file) } } : source,
   );
-  return { ...values, sources };
+  const { table } = values;
+  return { ...values, sources, ...(table && { table: { ...table, file: replace(table.file) } }) };
 };
 
 /** The masters know every pipe as standard input. */

@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
+import { VALUES_BYTES_MAX } from '../../src/records/items/values.ts';
 import { golden } from '../support/golden.ts';
 import { command as inProcess } from '../support/command.ts';
 import { flockstep, makeGround, reportIn, type Ended } from './cli-helpers.ts';
@@ -120,4 +121,48 @@ test('--dry-run refuses what the run refuses', async (t) => {
     assert.deepEqual([dry.status, dry.stderr], [real.status, real.stderr], words.join(' '));
   }
   assert.deepEqual(readdirSync(path), before);
+});
+
+test('files times values: only new values and edited files run, and a later step groups by file', async (t) => {
+  const { run, file, path } = place(t);
+  mkdirSync(join(path, 'files'));
+  for (const name of ['a', 'b c']) file(`files/${name}`, 'old');
+  const line = ['--input', 'files', '--output', 'out', '--header', ':', '--print', '--quiet'];
+  const printed = async (...seeds: string[]): Promise<string[]> => {
+    const script = 'echo {/} $(cat {}) {seed}';
+    const ended = await run([...line, '--', 'sh', '-c', script, ':::', 'seed', ...seeds]);
+    assert.equal(ended.status, 0, ended.stderr);
+    return ended.stdout.trim().split('\n').toSorted();
+  };
+  assert.deepEqual(await printed('1'), ['a old 1', 'b c old 1']);
+  assert.ok(existsSync(join(path, 'out/.flockstep/requires.file-values')));
+  file('files/a', 'new');
+  assert.deepEqual(await printed('2', '1'), ['a new 1', 'a new 2', 'b c old 2']);
+  const refused = await inProcess(['add', 'out', '--header', ':', ':::', 'seed', '3'], {
+    cwd: path,
+  });
+  assert.match(refused.stderr, /give both --input and :::/);
+  const step = ['--from', 'out', '--group-by', 'file', '--output', 'all', '--print', '--quiet'];
+  const grouped = await run([...step, '--', 'sh', '-c', 'echo $(cat {}/*/stdout)']);
+  assert.deepEqual(grouped.stdout.trim().split('\n').toSorted(), [
+    'a new 1 a new 2',
+    'b c old 1 b c old 2',
+  ]);
+});
+
+test('the longest line that is accepted reaches its command', async (t) => {
+  const { run, file, path, output } = place(t);
+  file('long', `${'x'.repeat(VALUES_BYTES_MAX)}\n`);
+  const ended = await run([
+    '--each-line',
+    'long',
+    '--output',
+    'out',
+    '--',
+    'sh',
+    '-c',
+    'echo ${#0}',
+  ]);
+  assert.deepEqual(printedIn(output), [`${VALUES_BYTES_MAX}\n`], ended.stderr);
+  assert.ok(existsSync(join(path, 'out/.flockstep/requires.long-values')));
 });

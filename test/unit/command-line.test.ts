@@ -156,7 +156,7 @@ test('I12 --input may be given several times, and every local master is told all
   golden(t, refused([...watched, 'c']));
 });
 
-test('::: makes items where nothing else does, and every local master is told them', () => {
+test('::: makes items unless GNU parallel gets it, and every local master is told them', () => {
   const words = [
     'run',
     '--masters',
@@ -185,7 +185,15 @@ test('::: makes items where nothing else does, and every local master is told th
   assert.deepEqual([child.values, child.master.command], [parent.values, ['c', '{1}']]);
   for (const source of ['--input', '--each-line', '--table']) {
     const given = settings(['run', source, 'x', '--', 'c', ':::', 'a']);
-    assert.deepEqual(given.master.command, ['c', ':::', 'a'], source);
+    assert.deepEqual([given.master.command, given.combinations], [['c'], [':::', 'a']], source);
+    for (const start of [
+      ['parallel'],
+      ['nice', '/bin/parallel'],
+      ['sh', '-c', 'parallel "$@"', 'sh'],
+    ]) {
+      const line = [...start, 'c', ':::', 'a'];
+      assert.deepEqual(settings(['run', source, 'x', '--', ...line]).master.command, line, source);
+    }
   }
 });
 

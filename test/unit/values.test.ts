@@ -49,10 +49,10 @@ test('lines that end with NUL may hold anything else', async (t) => {
 
 test('a line that is too long is refused by its number, and stops nothing', async (t) => {
   const { lines } = ground(t);
-  const { rows, refused } = await lines(`a\n\n${'x'.repeat(4097)}\n${'y'.repeat(4096)}\n`);
+  const { rows, refused } = await lines(`a\n\n${'é'.repeat(65_528)}\n${'y'.repeat(131_055)}\n`);
   assert.deepEqual(
     rows.map(({ length }) => length),
-    [1, 4096],
+    [1, 131_055],
   );
   assert.deepEqual(linesNamedIn(refused), [3]);
   golden(t, refused.join());
@@ -281,7 +281,7 @@ test('a file has the same limit for a line as a pipe', async (t) => {
 test('all values of an item have a bound', async (t) => {
   const { table } = ground(t);
   const names = Array.from({ length: 17 }, (_, at) => `c${at}`).join(',');
-  const long = names.replaceAll(/c\d+/g, 'x'.repeat(4000));
+  const long = names.replaceAll(/c\d+/g, 'x'.repeat(8000));
   const { rows, refused } = await table(`${names}\n${names}\n${long}\n`);
   assert.equal(rows.length, 1);
   assert.deepEqual(linesNamedIn(refused), [3]);

@@ -28,6 +28,10 @@ import type { HostOptions } from '../../options/host-options.ts';
 import { needsOfColumns } from '../../options/column-needs.ts';
 import { itemSourcesOf, presentStep } from '../../steps/step.ts';
 import { needColumnsOf } from '../../options/item-needs.ts';
+import { splitOperands } from '../../options/groups.ts';
+import { existsNow } from '../../fs/file-stamp.ts';
+import { capabilityMark } from '../../records/capabilities.ts';
+import { inputFileOf } from '../../records/items/values.ts';
 import { readSpec } from '../../options/parse.ts';
 
 /** New items are numbered after the known ones, so the job's own list would repeat their numbers. */
@@ -64,6 +68,21 @@ const targetOf = async (steerable: Steerable, stored: StoredLogs): Promise<Targe
   if (queued === null) throw tooEarly(steerable);
   checkPositions(queued.command, false);
   return { ports, ...queued, isLocal: false, selector: null };
+};
+
+/** Values without a file, or a file without values, would take each other's place in the command. */
+const checkFilesWithValues = async (
+  { directory }: Steerable,
+  { items }: AddedInputs,
+): Promise<void> => {
+  const submission = await openSubmission(directory);
+  const queued = submission && readSpec('master', specOf(submission), {});
+  const isMultiplied =
+    queued === null
+      ? existsNow(directory.hostPath(capabilityMark('file-values')))
+      : queued.values.input !== undefined && splitOperands(queued).combinations.length > 0;
+  if (isMultiplied && items.some(({ parameters }) => inputFileOf(parameters) === undefined))
+    refuseUsage('this job runs each file with values: give both --input and :::');
 };
 
 /** Refuses items that the flags of the submission, or else of the last run, could not read or run. */
@@ -121,6 +140,7 @@ export const addItems = async (
   if (host !== null && target.command.includes(RESIDENT_MARK))
     refuseUsage('the items of this job are Python calls: add them in its script');
   const inputs = host === null ? null : await findInputs(target, host, steerable.say);
+  if (inputs !== null) await checkFilesWithValues(steerable, inputs);
   const predicted = predictAdd(target.selector, inputs?.items ?? null, retryFailed);
   const recount = await countingQueued(steerable.directory, inputs?.items ?? null, retryFailed);
   const { record } =

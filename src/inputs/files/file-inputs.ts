@@ -140,6 +140,10 @@ export class Inputs {
     );
   }
 
+  get isWatched(): boolean {
+    return this.options.watch;
+  }
+
   get isEmpty(): boolean {
     return this.directories.length === 0 && this.lists.isEmpty;
   }

@@ -243,7 +243,7 @@ export class ContentIdentifier {
  * Two contents have one size and time only if --rehash has found that. Then the later one counts,
  * and neither if their order is unknown.
  */
-const unchangedAmong = (versions: readonly KnownVersion[]): KnownVersion | null => {
+export const unchangedAmong = (versions: readonly KnownVersion[]): KnownVersion | null => {
   const [latest = null, other] = versions
     .filter(({ isUnchanged }) => isUnchanged)
     .toSorted((a, b) => b.selection - a.selection);

@@ -28,10 +28,13 @@ export class InputOrder {
     this.known = known;
   }
 
-  /** Call this for every input in the order of names or lines, including those of other shares. */
-  next(name: string, origin?: string): Place {
+  /**
+   * Call this for every input in the order of names or lines, including those of other shares,
+   * unless its position in the list is known.
+   */
+  next(name: string, origin?: string, listed = this.listed + 1): Place {
     const { count, has } = this.known;
-    this.listed += 1;
+    this.listed = listed;
     if (count === 0 || has(name, origin)) return { number: this.listed, position: this.listed };
     this.later += 1;
     const number = count + this.later;

@@ -7,7 +7,7 @@
  */
 import { countOf, isEmpty, quoted, refuseLine, widthOf, type Row } from './rows.ts';
 
-const NUMBER = /^[-+]?(?:\d[\d.,' ]*|[.,]\d+)(?:e[-+]?\d+)?%?$/i;
+export const NUMBER = /^[-+]?(?:\d[\d.,' ]*|[.,]\d+)(?:e[-+]?\d+)?%?$/i;
 const YEAR = /^(?:19|20)\d\d$/;
 /** The parts that values of one kind share: a date, the start of a path or address, an extension. */
 const KINDS = [/^\d+([-/])\d+\1\d+/, /^(\.{0,2}\/|[a-z]+:\/\/)/, /(\.[a-z][a-z\d]{0,4})$/i];
@@ -23,6 +23,12 @@ const wordsOf = (command: readonly string[], pattern: RegExp): string[] =>
   command
     .flatMap((argument) => [...argument.matchAll(pattern)].map(([, word = '']) => word))
     .filter((word) => !BUILT_IN.test(word));
+
+/** The words of the command that may name columns. */
+export const columnWords = (command: readonly string[]): string[] => [
+  ...wordsOf(command, PLACEHOLDER),
+  ...wordsOf(command, VARIABLE),
+];
 
 const wordIn = ({ cells }: Row, words: readonly string[]): string | undefined =>
   cells.map((cell) => cell.trim()).find((cell) => words.includes(cell));
@@ -129,7 +135,7 @@ const indexOfHeader = (rows: readonly Row[], isNamed: (row: Row) => boolean): nu
 /** The index of the header in `rows`, which has at least one row and no empty ones. */
 export const findHeader = (rows: readonly Row[], command: readonly string[]): number => {
   const placeholders = wordsOf(command, PLACEHOLDER);
-  const words = [...placeholders, ...wordsOf(command, VARIABLE)];
+  const words = columnWords(command);
   const isNamed = (row: Row): boolean => wordIn(row, words) !== undefined;
   const at = indexOfHeader(rows, isNamed);
   const header = rows[at] as Row;

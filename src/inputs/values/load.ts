@@ -2,25 +2,41 @@
 import { FlockstepError, refuseUsage } from '../../records/errors.ts';
 import { Combinations, type ValueSource } from '../../records/items/combinations.ts';
 import { suspectPlaceholders } from '../../command/expansion.ts';
+import { positionBeyond } from '../../command/foreign-placeholders.ts';
+import { FILE, VALUES_BYTES_MAX } from '../../records/items/values.ts';
+import { headedColumns, namesAfter, productOf, type Column, type Group } from './groups.ts';
 import type { ItemNeeds } from '../../records/items/needs.ts';
 import { BINARY_TABLE, readTable, type TableOptions, type TableRow } from './table.ts';
 import { ITEMS_MAX, decode, readBytes, shownAs, withNewlines, type Access } from './text.ts';
 import { isWorkbook } from './workbook.ts';
 
+type TableSpec = { readonly kind: 'table'; readonly file: string } & TableOptions;
+
 export type ValuesSpec =
   /** One item per line. With `endsWithNul`, lines end with a NUL character. */
   | { readonly kind: 'lines'; readonly file: string; readonly endsWithNul: boolean }
-  | ({ readonly kind: 'table'; readonly file: string } & TableOptions)
+  | TableSpec
   | {
       readonly kind: 'combinations';
       readonly sources: readonly ValueSource[];
       readonly endsWithNul: boolean;
+      /** The first value of each source is its name. */
+      readonly hasHeader?: true;
+      /** Each of its rows is combined with the sources. */
+      readonly table?: TableSpec;
+      /** The sources are combined with the files of `--input`, or the first one is `--each-line`. */
+      readonly multiplies?: 'files' | 'lines';
     };
+
+type CombinationsSpec = Extract<ValuesSpec, { kind: 'combinations' }>;
 
 /** The files that a spec names. '-' is standard input. */
 export const filesOf = (spec: ValuesSpec): string[] =>
   spec.kind === 'combinations'
-    ? spec.sources.flatMap(({ from }) => ('file' in from ? [from.file] : []))
+    ? [
+        ...(spec.table ? [spec.table.file] : []),
+        ...spec.sources.flatMap(({ from }) => ('file' in from ? [from.file] : [])),
+      ]
     : [spec.file];
 
 /** The values of one item, or the reason why a line is refused. */
@@ -30,6 +46,8 @@ type Entry =
 
 export interface Loaded {
   readonly columns: readonly string[];
+  /** The columns of `:::`, unless it is the only source of the values and no files go with them. */
+  readonly added?: readonly string[];
   readonly entries: () => Iterable<Entry>;
   /** No two entries have the same text. */
   readonly isDistinct: boolean;
@@ -52,13 +70,10 @@ export const NOTHING: Loaded = {
   remarks: [],
 };
 
-const VALUE_CHARACTERS_MAX = 4096;
-/** The limit for all values of an item together, because its records have a bounded size. */
-const ITEM_CHARACTERS_MAX = 64 * 1024;
 const VALUES_MAX = 255;
 const BINARY_LINES = 'it is binary, or its lines end with a NUL character (--null)';
 
-interface Line {
+export interface Line {
   readonly line: number;
   readonly text: string;
 }
@@ -89,25 +104,16 @@ const readLines = async (
   return { lines: () => linesOf(whole, endsWithNul), isGuessed };
 };
 
-const whyNotValue = (value: string): string => {
-  if (value.includes('\0')) return 'has a NUL character';
-  return value.length > VALUE_CHARACTERS_MAX
-    ? `has ${value.length} characters, more than ${VALUE_CHARACTERS_MAX}`
-    : '';
-};
-
 const whyNotItem = (values: readonly string[]): string => {
-  const length = values.reduce((sum, value) => sum + value.length, 0);
-  return length > ITEM_CHARACTERS_MAX
-    ? `has ${length} characters in all, more than ${ITEM_CHARACTERS_MAX}`
+  const bytes = values.reduce((sum, value) => sum + Buffer.byteLength(value) + 1, -1);
+  return bytes > VALUES_BYTES_MAX
+    ? `has ${bytes} bytes, and a command takes ${VALUES_BYTES_MAX}`
     : '';
 };
 
 const whyNotRow = (columns: readonly string[], cells: readonly string[]): string => {
-  const at = cells.findIndex((cell) => whyNotValue(cell) !== '');
-  return at < 0
-    ? whyNotItem(cells)
-    : `its value of ${columns[at]} ${whyNotValue(cells[at] as string)}`;
+  const at = cells.findIndex((cell) => cell.includes('\0'));
+  return at < 0 ? whyNotItem(cells) : `its value of ${columns[at]} has a NUL character`;
 };
 
 const guessed = (file: string): string =>
@@ -122,6 +128,7 @@ const areDistinct = (lines: Iterable<Line>): boolean => {
 
 const loadLines = async (
   { file, endsWithNul }: Extract<ValuesSpec, { kind: 'lines' }>,
+  placeholders: Placeholders,
   access: Access,
 ): Promise<Loaded> => {
   const { lines, isGuessed } = await readLines(file, endsWithNul, access);
@@ -129,22 +136,22 @@ const loadLines = async (
     columns: ['1'],
     *entries() {
       for (const { line, text } of lines()) {
-        const why = whyNotValue(text);
+        const why = whyNotItem([text]);
         yield why === '' ? { values: [text], line } : { line, why };
       }
     },
     isDistinct: areDistinct(lines()),
-    remarks: isGuessed ? [guessed(file)] : [],
+    remarks: [...(isGuessed ? [guessed(file)] : []), ...checkNames(placeholders, ['1'])],
   };
 };
 
 const keyOf = (name: string): string => name.toLowerCase().replaceAll(/[\s_-]/g, '');
 
 /**
- * Returns a notice for each placeholder of the command that names no column. Throws E_USAGE if a
- * placeholder is ambiguous, or is a misspelled column name.
+ * The placeholders of the command that name no column. Throws E_USAGE if a placeholder is ambiguous,
+ * or is a misspelled column name.
  */
-const checkPlaceholders = (
+const unknownAmong = (
   { command, shared = [], hasOtherColumns }: Placeholders,
   columns: readonly string[],
 ): string[] => {
@@ -157,15 +164,32 @@ const checkPlaceholders = (
     if (meant !== undefined)
       refuseUsage(`the command says {${placeholder}}, and the column is called ${meant}`);
   }
-  return unknown.map((placeholder) => {
-    const notice = `no column is called ${placeholder}: {${placeholder}} stays as it is`;
+  return unknown;
+};
+
+const staysText = (word: string): string => `no column is called ${word}: {${word}} stays as it is`;
+
+/** Returns a notice for each placeholder of the command that names no column. */
+const checkPlaceholders = (
+  placeholders: Placeholders,
+  columns: readonly string[],
+  isTable: boolean,
+): string[] => {
+  return unknownAmong(placeholders, columns).map((placeholder) => {
+    const notice = staysText(placeholder);
     // A position would mean another value once the columns are reordered, though the item is the same.
-    const name = columns[Number.parseInt(placeholder, 10) - 1];
+    const name = isTable ? columns[Number.parseInt(placeholder, 10) - 1] : undefined;
     return name === undefined
       ? notice
       : `${notice}; write {${name}}, or give --no-header if the first line has values`;
   });
 };
+
+/** For columns that are numbered. The positions are checked with the command line. */
+const checkNames = (placeholders: Placeholders, columns: readonly string[]): string[] =>
+  unknownAmong(placeholders, columns)
+    .filter((word) => !/^\d/.test(word))
+    .map((word) => `${staysText(word)}; with --header : the first value names its column`);
 
 const ROWS_PER_TEXT = 1024;
 
@@ -185,9 +209,10 @@ const entriesOf = (columns: readonly string[], rows: readonly TableRow[]): Loade
 };
 
 const loadTable = async (
-  { file, ...options }: Extract<ValuesSpec, { kind: 'table' }>,
+  { file, ...options }: TableSpec,
   placeholders: Placeholders,
   access: Access,
+  isMultiplied = false,
 ): Promise<Loaded> => {
   const reading = { endsWithNul: false, whyNoNul: BINARY_TABLE, isBinaryFormat: isWorkbook };
   const bytes = await readBytes(file, { ...reading, ...access });
@@ -196,7 +221,7 @@ const loadTable = async (
   try {
     const { columns, rows, remarks } = await readTable(
       decoded?.text ?? bytes,
-      options,
+      { ...options, isMultiplied },
       placeholders.command,
     );
     return {
@@ -207,7 +232,7 @@ const loadTable = async (
         ...(decoded?.isGuessed === true ? [guessed(file)] : []),
         `columns of ${shownAs(file)}: ${columns.join(', ')}`,
         ...remarks.map((text) => `${shownAs(file)}: ${text}`),
-        ...checkPlaceholders(placeholders, columns),
+        ...(isMultiplied ? [] : checkPlaceholders(placeholders, columns, true)),
       ],
     };
   } catch (error) {
@@ -216,16 +241,11 @@ const loadTable = async (
   }
 };
 
-interface LinkedSource {
-  readonly name: string;
-  readonly lines: readonly Line[];
-}
-
 /**
  * Empty lines are no values, so an empty line in only one of two linked sources would shift all later
  * pairs. Throws E_USAGE for that. Returns a notice if some values have no partner.
  */
-const checkLinked = (one: LinkedSource, other: LinkedSource): string[] => {
+const checkLinked = (one: Group, other: Group, headers: number): string[] => {
   for (const [at, { line }] of one.lines.entries()) {
     const otherLine = other.lines[at]?.line ?? line;
     if (otherLine === line) continue;
@@ -237,49 +257,60 @@ const checkLinked = (one: LinkedSource, other: LinkedSource): string[] => {
   }
   if (one.lines.length === other.lines.length) return [];
   return [
-    `${one.name} has ${one.lines.length} values and the linked ${other.name} has ` +
-      `${other.lines.length}: the values without a partner do not run`,
+    `${one.name} has ${one.lines.length - headers} values and the linked ${other.name} has ` +
+      `${other.lines.length - headers}: the values without a partner do not run`,
   ];
 };
 
-const loadCombinations = async (
-  { sources, endsWithNul }: Extract<ValuesSpec, { kind: 'combinations' }>,
+type LinkedColumn = Column & { readonly isLinked: boolean };
+
+const readGroups = async (
+  { sources, endsWithNul, hasHeader }: CombinationsSpec,
   access: Access,
-): Promise<Loaded> => {
+): Promise<{ groups: LinkedColumn[][]; remarks: string[] }> => {
   const remarks: string[] = [];
-  const loaded: { isLinked: boolean; values: readonly string[] }[] = [];
-  let previous: LinkedSource | null = null;
+  const groups: LinkedColumn[][] = [];
+  let previous: Group | null = null;
   for (const { isLinked, from } of sources) {
-    let source: LinkedSource;
+    let group: Group;
     if ('file' in from) {
       const { lines, isGuessed } = await readLines(from.file, endsWithNul, access);
       if (isGuessed) remarks.push(guessed(from.file));
-      source = { name: shownAs(from.file), lines: [...lines()] };
+      group = { name: shownAs(from.file), lines: [...lines()] };
     } else {
       const lines = from.words.map((text, at) => ({ line: at + 1, text }));
-      source = { name: `source ${loaded.length + 1}`, lines };
+      group = { name: `source ${groups.length + 1}`, lines };
     }
-    if (isLinked && previous !== null) remarks.push(...checkLinked(previous, source));
-    previous = source;
-    const values = source.lines.map(({ text }) => text);
-    const at = values.findIndex((value) => whyNotValue(value) !== '');
-    if (at >= 0)
-      refuseUsage(
-        `value ${at + 1} of source ${loaded.length + 1} ${whyNotValue(values[at] as string)}`,
-      );
-    loaded.push({ isLinked, values });
+    if (access.signal?.aborted === true && group.lines.length === 0) return { groups: [], remarks };
+    if (isLinked && previous !== null)
+      remarks.push(...checkLinked(previous, group, hasHeader ? 1 : 0));
+    previous = group;
+    const columns = hasHeader
+      ? headedColumns(group, 'file' in from)
+      : [{ name: null, values: group.lines.map(({ text }) => text) }];
+    groups.push(columns.map((column, at) => ({ ...column, isLinked: isLinked || at > 0 })));
   }
-  if (loaded.length > VALUES_MAX) refuseUsage(`${loaded.length} sources, more than ${VALUES_MAX}`);
+  return { groups, remarks };
+};
+
+/** `factor` is the number of rows with which each combination goes. */
+const combine = (
+  loaded: readonly LinkedColumn[],
+  factor: number,
+): Pick<Loaded, 'entries' | 'isDistinct'> => {
   const longest = loaded.map(({ values }) =>
-    values.reduce((most, value) => (value.length > most.length ? value : most), ''),
+    values.reduce(
+      (most, value) => (Buffer.byteLength(value) > Buffer.byteLength(most) ? value : most),
+      '',
+    ),
   );
   const why = whyNotItem(longest);
   if (why !== '') refuseUsage(`a combination ${why}`);
   const combinations = new Combinations(loaded);
   const { size } = combinations;
-  if (size > ITEMS_MAX) refuseUsage(`${size} combinations, more than ${ITEMS_MAX}`);
+  if (size * factor > ITEMS_MAX)
+    refuseUsage(`${size * factor} combinations, more than ${ITEMS_MAX}`);
   return {
-    columns: loaded.map((_, at) => String(at + 1)),
     *entries() {
       for (let at = 0; at < size; at += 1) yield { values: combinations.at(at) };
     },
@@ -288,7 +319,51 @@ const loadCombinations = async (
       ({ values }) =>
         new Set(values).size === values.length && !values.some((value) => /^$| /.test(value)),
     ),
-    remarks,
+  };
+};
+
+const checkCombined = (
+  { hasHeader, table }: CombinationsSpec,
+  placeholders: Placeholders,
+  columns: readonly string[],
+): string[] => {
+  if (columns.length > VALUES_MAX)
+    refuseUsage(`${columns.length} columns, more than ${VALUES_MAX}`);
+  if ((hasHeader ?? table) === undefined) return checkNames(placeholders, columns);
+  const numbered = columns.filter((name, at) => name === `${at + 1}`).length;
+  const position = hasHeader && positionBeyond(placeholders.command, numbered);
+  if (position !== undefined && placeholders.hasOtherColumns !== true)
+    refuseUsage(`the command says ${position}, and the columns are called ${columns.join(', ')}`);
+  return checkPlaceholders(placeholders, columns, false);
+};
+
+const loadCombinations = async (
+  spec: CombinationsSpec,
+  placeholders: Placeholders,
+  access: Access,
+): Promise<Loaded> => {
+  const { groups, remarks } = await readGroups(spec, access);
+  const loaded = groups.flat();
+  const table = spec.table && (await loadTable(spec.table, placeholders, access, true));
+  if (groups.length === 0 || table === NOTHING) return NOTHING;
+  const before = table?.columns ?? (spec.multiplies === 'files' ? [FILE] : []);
+  const names = namesAfter(before, loaded);
+  const rows = table === undefined ? 1 : Array.from(table.entries(), () => null).length;
+  const combined = { ...combine(loaded, rows), columns: names, remarks };
+  // A file has `{rel}` too.
+  const shared = [...(placeholders.shared ?? []), ...(spec.multiplies === 'files' ? ['rel'] : [])];
+  const notices = checkCombined(spec, { ...placeholders, shared }, [...before, ...names]);
+  const added = spec.multiplies === 'lines' ? names.slice(groups[0]?.length) : names;
+  const isAlone = (table ?? spec.multiplies) === undefined && placeholders.hasOtherColumns !== true;
+  return {
+    ...combined,
+    ...(!isAlone && { added }),
+    ...(table && {
+      columns: [...before, ...names],
+      entries: () => productOf(table, combined, whyNotItem),
+      isDistinct: false,
+    }),
+    remarks: [...(table?.remarks ?? []), ...remarks, ...notices],
   };
 };
 
@@ -297,10 +372,10 @@ export const load = (
   placeholders: Placeholders,
   access: Access,
 ): Promise<Loaded> => {
-  if (spec.kind === 'lines') return loadLines(spec, access);
+  if (spec.kind === 'lines') return loadLines(spec, placeholders, access);
   return spec.kind === 'table'
     ? loadTable(spec, placeholders, access)
-    : loadCombinations(spec, access);
+    : loadCombinations(spec, placeholders, access);
 };
 
 /**
@@ -312,7 +387,8 @@ export const checkNeeds = (
   { columns, entries }: Loaded,
   needs: ItemNeeds,
 ): string[] => {
-  const file = spec.kind === 'combinations' ? '' : `${shownAs(spec.file)}: `;
+  const path = spec.kind === 'combinations' ? spec.table?.file : spec.file;
+  const file = path === undefined ? '' : `${shownAs(path)}: `;
   const cellsOf = (values: readonly string[]): Parameters<ItemNeeds['of']>[0] =>
     columns.map((name, at) => ({ name, value: values[at] ?? '' }));
   const blank = needs.of(cellsOf([]));

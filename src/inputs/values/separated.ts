@@ -1,10 +1,12 @@
 /**
- * Splits text into rows of values that are separated by commas, semicolons, tabs or bars.
+ * Splits text into rows of values that are separated by commas, semicolons, tabs or bars, or by
+ * spaces between quoted names, as R's `write.table` writes them.
  *
  * Quotes follow RFC 4180, and blanks may surround them. Each row may end with LF, CR LF or CR, while
  * a line break inside quotes is kept as it is. Papa Parse takes one kind of line end per file
  * and no blank before a quote.
  */
+import { isComment } from './header.ts';
 import { countOf, isEmpty, refuseLine, type Row } from './rows.ts';
 
 /** In order of preference. The comma comes late, because it may be a decimal comma. */
@@ -20,6 +22,8 @@ const GIVEN_SEPARATOR = /^"?sep=(.)"?[;,\t|]*(?=[\r\n])/i;
 const LEADING_COMMENTS = /^(?:\s*#[ #].*)+/;
 /** The first part of a quoted value that was split at the wrong separator. */
 const CUT_QUOTE = /[\t;,|] *"[^"]*$/;
+/** Quoted names with a space between them, or one name above a quoted row name and a value. */
+const R_DEFAULT = /^"[^"\r\n]*"(?:(?: "[^"\r\n]*")+(?:[\r\n]|$)|\r?\n"[^"\r\n]*" [^\s,;|])/;
 
 interface QuotedCell {
   readonly text: string;
@@ -144,21 +148,60 @@ const separatorOf = (text: string): string => {
   return isOneColumn ? NO_SEPARATOR : best.separator;
 };
 
-const fromLine = (text: string, line: number): string => {
-  if (line === 1) return text;
+/** The length of a text before a line. */
+const startOf = (text: string, line: number): number => {
+  if (line === 1) return 0;
   let next = 1;
-  for (const { index, 0: end } of text.matchAll(LINE_END))
-    if (++next === line) return text.slice(index + end.length);
-  return '';
+  for (const { index, 0: end } of line === Infinity ? [] : text.matchAll(LINE_END))
+    if (++next === line) return index + end.length;
+  return text.length;
 };
 
-/** The rows that have a value. The lines before `firstLine` may hold anything. */
-export const splitRows = (text: string, firstLine: number): Row[] => {
+/**
+ * R writes no name above its row names, so each row has one value more than the header. Adds the
+ * empty name that `write.csv` would have written. Without quotes, a surplus comma may be a decimal one.
+ */
+const withRowNames = (rows: Row[], isLikeR: boolean): Row[] => {
+  const at = rows.findIndex((row) => !isComment(row));
+  const header = rows[at];
+  if (!isLikeR || header === undefined || header.cells.some(isEmpty)) return rows;
+  const width = header.cells.length + 1;
+  if (!rows.every(({ cells }, index) => index <= at || cells.length === width)) return rows;
+  const below = rows.slice(at + 1).map(({ cells }) => cells);
+  const names = new Set(below.map(([name]) => name));
+  // Rows may end with a separator, and a single cell may be a title.
+  const isFull = 2 * below.filter((cells) => !isEmpty(cells.at(-1) ?? '')).length > below.length;
+  const isTitle = width === 2 && below.some(([name = '']) => !/^\d+$/.test(name));
+  if (!isFull || isTitle || names.size < below.length || names.has('')) return rows;
+  return rows.with(at, { line: header.line, cells: ['', ...header.cells] });
+};
+
+/** The lines outside this range may hold anything. */
+export interface Range {
+  readonly firstLine: number;
+  readonly endLine: number;
+}
+
+/** The rows that have a value. */
+export const splitRows = (
+  text: string,
+  { firstLine, endLine }: Range,
+  hasHeader: boolean,
+): Row[] => {
   const given = GIVEN_SEPARATOR.exec(text);
   // Keep that line as an empty one, so that the line numbers stay correct.
-  const body = fromLine(text.slice(given?.[0].length ?? 0), firstLine);
-  const splitter = new Splitter(body, given?.[1] ?? separatorOf(body), firstLine);
-  return Array.from(splitter.rows(), ({ row, wrong }) =>
+  const whole = text.slice(given?.[0].length ?? 0);
+  const body = whole.slice(startOf(whole, firstLine), startOf(whole, endLine));
+  const separator = given?.[1] ?? (R_DEFAULT.test(body) ? ' ' : separatorOf(body));
+  // `write.table` escapes a quote with a backslash.
+  const isSpaced = given === null && separator === ' ';
+  const splitter = new Splitter(
+    isSpaced ? body.replaceAll('\\"', '""') : body,
+    separator,
+    firstLine,
+  );
+  const rows = Array.from(splitter.rows(), ({ row, wrong }) =>
     wrong === null ? row : refuseLine(row.line, wrong),
   );
+  return withRowNames(rows, hasHeader && (separator === '\t' || /^".*\r?\n"/.test(body)));
 };

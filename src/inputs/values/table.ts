@@ -10,7 +10,8 @@ import { refuseUsage } from '../../records/errors.ts';
 import { PLACE } from '../../records/items/values.ts';
 import { findHeader, isComment } from './header.ts';
 import { countOf, isEmpty, quoted, refuseLine as refuse, widthOf, type Row } from './rows.ts';
-import { splitRows } from './separated.ts';
+import { findSection, isTitle, roughRows } from './sections.ts';
+import { splitRows, type Range } from './separated.ts';
 import { wellFormed, withNewlines } from './text.ts';
 import { readSheet } from './workbook.ts';
 import { parseJson } from '../../words/json.ts';
@@ -21,6 +22,8 @@ export interface TableOptions {
   readonly header?: number | 'none';
   readonly sheet?: string;
   readonly skipsHiddenRows?: boolean;
+  /** `:::` multiplies the rows, so `{1}` is one of its values. */
+  readonly isMultiplied?: boolean;
 }
 
 export interface TableRow {
@@ -41,6 +44,12 @@ export const BINARY_TABLE = 'it is binary: save the table as CSV or .xlsx';
 
 const COLUMNS_MAX = 255;
 const COLUMN_CHARACTERS_MAX = 256;
+/** JSON.stringify takes a frame of the stack for each level. */
+const JSON_DEPTH_MAX = 2048;
+
+const RENUMBERED =
+  'row numbers are part of each item, so a finished row runs again if its number changes; ' +
+  'write the table with row.names = FALSE or index=False';
 
 interface Columns {
   /** The index and name of each column that is used. */
@@ -48,7 +57,17 @@ interface Columns {
   readonly remarks: readonly string[];
 }
 
-const namedColumns = (header: Row, rows: readonly Row[]): Columns => {
+/** R and pandas write row numbers or row names in a first column without a name. */
+const unnamedColumn = (rows: readonly Row[], isMultiplied: boolean): Columns => {
+  const areNumbers = rows.every(({ cells: [first = ''] }) => /^\s*\d+\s*$/.test(first));
+  if (isMultiplied && areNumbers)
+    return { columns: [], remarks: ['the row numbers in the unnamed first column are left out'] };
+  const name = isMultiplied ? 'row' : '1';
+  const remark = `the first column has no name: {${name}} is its value`;
+  return { columns: [{ at: 0, name }], remarks: [remark, ...(areNumbers ? [RENUMBERED] : [])] };
+};
+
+const namedColumns = (header: Row, rows: readonly Row[], isMultiplied: boolean): Columns => {
   const { line, cells } = header;
   const remarks: string[] = [];
   const columns: { at: number; name: string }[] = [];
@@ -61,15 +80,17 @@ const namedColumns = (header: Row, rows: readonly Row[]): Columns => {
     }
     const user = rows.find((row) => !isEmpty(row.cells[at] ?? ''));
     if (user === undefined) continue;
-    // Some programs write row numbers in a first column without a name.
+    const mayBeShifted = at === cells.length && at === width - 1;
     if (at > 0 || countOf(header) !== width - 1)
       refuse(
         line,
         `column ${at + 1} has no name, and a value on line ${user.line}: ` +
-          'name it, or give --header-line N if another line has the names',
+          (mayBeShifted ? 'name it (or the first column, if that has row names), ' : 'name it, ') +
+          'or give --header-line N if another line has the names',
       );
-    columns.push({ at, name: '1' });
-    remarks.push('the first column has no name: {1} is its value');
+    const first = unnamedColumn(rows, isMultiplied);
+    columns.push(...first.columns);
+    remarks.push(...first.remarks);
   }
   return { columns, remarks };
 };
@@ -98,10 +119,12 @@ const oddRowsOf = (header: Row | undefined, rows: readonly Row[]): string[] => {
   const repeated = rows.find(
     ({ cells }) => cells[0] === header?.cells[0] && cells.join() === names,
   );
+  const title = (header?.cells.length ?? 0) > 1 ? rows.find(isTitle) : undefined;
   const broken = rows.find(({ cells }) => cells.some((cell) => /[\r\n]/.test(cell)));
   return [
     ...(comment ? [`line ${comment.line} begins with #, and runs like any other row`] : []),
     ...(repeated ? [`line ${repeated.line} repeats the header, and runs like any other row`] : []),
+    ...(title ? [`line ${title.line} may begin a section, and runs like any other row`] : []),
     ...(broken ? [`line ${broken.line} has a value with a line break`] : []),
   ];
 };
@@ -128,7 +151,7 @@ const headingRowsOf = (header: Row, below: readonly Row[]): number =>
 /** `all` has no empty rows, and begins at the header's line if the user gave one. */
 const tableOf = (
   all: readonly Row[],
-  { header: given, skipsHiddenRows = false }: TableOptions,
+  { header: given, skipsHiddenRows = false, isMultiplied = false }: TableOptions,
   command: readonly string[],
 ): Table => {
   const [first] = all;
@@ -140,7 +163,9 @@ const tableOf = (
   const merged = header === undefined ? 0 : headingRowsOf(header, all.slice(at + 1));
   const below = header === undefined ? all : all.slice(at + 1 + merged);
   const rest = skipsHiddenRows ? below.filter(({ isHidden }) => isHidden !== true) : below;
-  const { columns, remarks } = header ? namedColumns(header, rest) : numberedColumns(rest);
+  const { columns, remarks } = header
+    ? namedColumns(header, rest, isMultiplied)
+    : numberedColumns(rest);
   const names = columns.map(({ name }) => name);
   const top = header ?? first;
   checkNames(names, top.line);
@@ -198,6 +223,14 @@ const objectOf = (line: string): Record<string, unknown> | null => {
   return isObject ? (value as Record<string, unknown>) : null;
 };
 
+const isTooDeep = (line: string): boolean => {
+  if (line.length <= 2 * JSON_DEPTH_MAX) return false;
+  let depth = 0;
+  for (const [bracket] of line.replaceAll(STRING_OR_NUMBER, '').matchAll(/[[\]{}]/g))
+    if ((depth += '[{'.includes(bracket) ? 1 : -1) > JSON_DEPTH_MAX) return true;
+  return false;
+};
+
 const cellOf = (value: unknown): string => {
   if (value === null || value === undefined) return '';
   if (typeof value === 'string')
@@ -210,19 +243,20 @@ const readJsonLines = (text: string): Table => {
     .split('\n')
     .map((line, at) => ({ line: at + 1, text: line }))
     .filter((line) => !isEmpty(line.text))
-    .map(({ line, text: own }) => ({ line, object: objectOf(own) }));
+    .map(({ line, text: own }) => ({ line, object: objectOf(own), isDeep: isTooDeep(own) }));
   const [first] = lines;
   if (first === undefined || first.object === null)
     return refuse(first?.line ?? 1, 'is not a JSON object: each line must be one');
   const columns = [...new Set(lines.flatMap(({ object }) => Object.keys(object ?? {})))];
   checkNames(columns, first.line);
-  const rows = lines.map(({ line, object }): TableRow => ({
-    line,
-    cells:
-      object === null
-        ? 'is not a JSON object'
-        : columns.map((name) => (Object.hasOwn(object, name) ? cellOf(object[name]) : '')),
-  }));
+  const rows = lines.map(({ line, object, isDeep }): TableRow => {
+    if (object === null) return { line, cells: 'is not a JSON object' };
+    if (isDeep) return { line, cells: `is nested more than ${JSON_DEPTH_MAX} levels deep` };
+    return {
+      line,
+      cells: columns.map((name) => (Object.hasOwn(object, name) ? cellOf(object[name]) : '')),
+    };
+  });
   return { columns, rows, remarks: [] };
 };
 
@@ -251,12 +285,21 @@ const parseTable = async (
 ): Promise<Table> => {
   const { header, sheet, skipsHiddenRows = false } = options;
   const firstLine = typeof header === 'number' ? header : 1;
-  if (typeof content !== 'string')
-    return tableOf(
-      await readSheet(content, { sheet, firstLine, skipsHiddenRows }),
-      options,
-      command,
+  const inSection = (rows: readonly Row[], read: (range: Range) => Table): Table => {
+    const section = header === 'none' ? null : findSection(rows, header, command);
+    const table = read(section ?? { firstLine, endLine: Infinity });
+    return { ...table, remarks: [...(section?.remarks ?? []), ...table.remarks] };
+  };
+  if (typeof content !== 'string') {
+    const rows = await readSheet(content, { sheet, firstLine, skipsHiddenRows });
+    return inSection(rows, (range) =>
+      tableOf(
+        rows.filter(({ line }) => line >= range.firstLine && line < range.endLine),
+        options,
+        command,
+      ),
     );
+  }
   if (sheet !== undefined) refuseUsage('it is no .xlsx file, so --sheet does not apply');
   if (skipsHiddenRows) refuseUsage('it is no .xlsx file, so --skip-hidden-rows does not apply');
   const begin = content.trimStart();
@@ -265,7 +308,10 @@ const parseTable = async (
   // An object on the second line also means JSON Lines, so that the first line is reported as the
   // error.
   const isJson = begin.startsWith('{') || /^.*(?:\r\n?|\n)\{ *"/.test(begin);
-  if (!isJson) return separatedTableOf(splitRows(content, firstLine), options, command);
+  if (!isJson)
+    return inSection(roughRows(content), (range) =>
+      separatedTableOf(splitRows(content, range, header !== 'none'), options, command),
+    );
   if (header !== undefined)
     refuseUsage('JSON Lines have no header, so --no-header and --header-line do not apply');
   return readJsonLines(withNewlines(content));

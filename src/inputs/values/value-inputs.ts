@@ -5,10 +5,10 @@
  * Equal values are the same item in every run, whatever their position and the order of the table's
  * columns. Each item has a unique name.
  */
-import type { ScanEntry, ScanShare } from '../../ports/inputs.ts';
+import type { FoundInput, ScanEntry, ScanShare } from '../../ports/inputs.ts';
 import { catalogInMemory, type SourceCatalog } from '../../ports/sources.ts';
 import type { Parameters } from '../../records/items/item.ts';
-import { digestOfValues, isTakenVariable } from '../../records/items/values.ts';
+import { FILE, digestOfValues, isLongValue, isTakenVariable } from '../../records/items/values.ts';
 import type { ItemNeeds } from '../../records/items/needs.ts';
 import { copyOf, type Copies } from '../copies.ts';
 import { refusedInput, unreadable } from '../files/entry.ts';
@@ -51,14 +51,22 @@ class Names {
   }
 }
 
+/** Long values may differ only at their ends, and a name must not depend on the order of the rows. */
+const cutWithDigest = (text: string, id: string): string =>
+  `${wellFormed(text.slice(0, NAME_CHARACTERS_MAX - 16))}…${id.slice(0, 12)}`;
+
 /** Returns the names that a template gives to the entries, in their order. Throws E_USAGE. */
-const namesByTemplate = (template: string, { columns, entries }: Loaded): (string | null)[] => {
+const namesByTemplate = (
+  template: string,
+  { columns, entries, added }: Loaded,
+): (string | null)[] => {
   const names = new ItemNames(template);
   return Array.from(entries(), (entry, at) => {
     if ('why' in entry) return null;
     const cells = entry.values.map((value, column) => ({ name: columns[column] as string, value }));
     const text = escapeRawBytes(entry.values.join(' '));
-    const row = entry.line === undefined ? `combination ${at + 1} (${text})` : `line ${entry.line}`;
+    const line = `line ${entry.line}${added === undefined ? '' : `, combination ${at + 1}`}`;
+    const row = entry.line === undefined ? `combination ${at + 1} (${text})` : line;
     return names.take(text, cells, row);
   });
 };
@@ -68,6 +76,8 @@ interface ValuesOptions extends Placeholders {
   readonly remark: (text: string) => void;
   /** Sees the values of each item while the root master scans them. */
   readonly onValues?: (values: Parameters) => void;
+  /** Sees the columns once, before the root master scans the values. */
+  readonly onColumns?: (loaded: Pick<Loaded, 'columns' | 'added'>) => void;
   readonly needs?: ItemNeeds | undefined;
   readonly copies?: Copies | undefined;
 }
@@ -77,6 +87,7 @@ export class Values {
   private readonly options: ValuesOptions;
   private loaded: Promise<Loaded> | null = null;
   private givenNames: readonly (string | null)[] = [];
+  private allRows: readonly FoundInput[] | null = null;
   private hasRemarked = false;
   /** The lines whose refusal has been reported. */
   private readonly refused = new Set<number>();
@@ -85,6 +96,30 @@ export class Values {
   constructor(spec: ValuesSpec, options: ValuesOptions) {
     this.spec = spec;
     this.options = options;
+  }
+
+  get multipliesFiles(): boolean {
+    return this.spec.kind === 'combinations' && this.spec.multiplies === 'files';
+  }
+
+  /** Null without `--name`. */
+  itemNames(): ItemNames | null {
+    const { nameTemplate } = this.options;
+    return nameTemplate === undefined ? null : new ItemNames(nameTemplate);
+  }
+
+  /** The items that the values alone would make. They are kept, because a pipe is read only once. */
+  async rows(
+    { signal, persist }: ScanShare,
+    catalog: SourceCatalog,
+  ): Promise<readonly FoundInput[]> {
+    if (this.allRows !== null) return this.allRows;
+    const rows: FoundInput[] = [];
+    const share = { rank: 0, size: 1, ...(signal && { signal }), ...(persist && { persist }) };
+    for await (const entry of this.scan(share, catalog))
+      if (entry.kind === 'input') rows.push(entry.input);
+    if (signal?.aborted !== true) this.allRows = rows;
+    return rows;
   }
 
   /**
@@ -100,10 +135,9 @@ export class Values {
   async *scan(share: ScanShare, catalog = catalogInMemory()): AsyncIterable<ScanEntry> {
     await this.list(share);
     if (share.rank !== 0) return;
-    const { columns, entries, isDistinct, remarks } = await this.load(share.signal);
-    if (!this.hasRemarked)
-      for (const text of [...remarks, ...this.taken(columns)]) this.options.remark(text);
-    this.hasRemarked = true;
+    const loaded = await this.load(share.signal);
+    const { columns, entries, isDistinct } = loaded;
+    this.remarkOn(loaded);
     const columnOrder = await this.columnOrder(columns, share, catalog);
     const names = new Names();
     const order = new InputOrder(share);
@@ -128,7 +162,10 @@ export class Values {
       // An escaped value can equal a value that was typed with a backslash.
       const isUnique = isDistinct && !text.includes('\\x') && text.length <= NAME_CHARACTERS_MAX;
       const given = this.givenNames[visited - 1] ?? null;
-      const name = given ?? (isUnique ? text : names.next(text));
+      const isLong = values.some(isLongValue);
+      const name =
+        given ??
+        (isUnique ? text : names.next(isLong ? cutWithDigest(text, digestOfValues(values)) : text));
       const place = order.next(name);
       if (share.only?.(name) === false) continue;
       const cells = entry.values.map((value, at) => ({ name: columns[at] as string, value }));
@@ -141,7 +178,7 @@ export class Values {
       };
     }
     // A single master has now added all items and never rescans, so free the memory.
-    if (share.size !== 1) return;
+    if (share.size !== 1 || this.multipliesFiles) return;
     this.loaded = Promise.resolve(NOTHING);
     this.givenNames = [];
   }
@@ -151,6 +188,14 @@ export class Values {
     const copies = [...(this.options.copies?.values() ?? [])].map(({ sha256 }) => sha256);
     const options = { ...this.spec, ...(copies.length > 0 && { copies }) };
     return files.includes('-') ? null : sourcesOf(files, options);
+  }
+
+  private remarkOn(loaded: Loaded): void {
+    if (this.hasRemarked) return;
+    this.hasRemarked = true;
+    for (const text of [...loaded.remarks, ...this.taken(loaded.columns)])
+      this.options.remark(text);
+    this.options.onColumns?.(loaded);
   }
 
   /** The files that have no copy. */
@@ -164,13 +209,19 @@ export class Values {
     { persist = (step) => step() }: ScanShare,
     catalog: SourceCatalog,
   ): Promise<readonly number[]> {
-    if (this.spec.kind !== 'table' || columns.length === 0) return [...columns.keys()];
+    const { spec } = this;
+    const isRecorded =
+      spec.kind === 'combinations'
+        ? (spec.table ?? spec.hasHeader ?? spec.multiplies) !== undefined
+        : spec.kind === 'table';
+    if (!isRecorded || columns.length === 0) return [...columns.keys()];
     const { order, remark } = await persist(() => recordColumns(catalog, columns));
     if (remark !== null) this.options.remark(remark);
     return order;
   }
 
-  private async list({ listed, signal }: ScanShare): Promise<void> {
+  /** Gives the values to `listed`. */
+  async list({ listed, signal }: ScanShare): Promise<void> {
     // Only the root master can read a pipe.
     if (listed === undefined || this.sources() === null) return;
     let visited = 0;
@@ -184,8 +235,9 @@ export class Values {
   private load(signal?: AbortSignal): Promise<Loaded> {
     const { copies, needs, shared = [], nameTemplate } = this.options;
     this.loaded ??= load(this.spec, this.options, { signal, copies }).then((loaded) => {
-      checkSharedNames(shared, loaded.columns);
-      if (nameTemplate !== undefined) this.givenNames = namesByTemplate(nameTemplate, loaded);
+      checkSharedNames(shared, [...loaded.columns, ...(this.multipliesFiles ? [FILE] : [])]);
+      if (nameTemplate !== undefined && !this.multipliesFiles)
+        this.givenNames = namesByTemplate(nameTemplate, loaded);
       const notices = needs === undefined ? [] : checkNeeds(this.spec, loaded, needs);
       return { ...loaded, remarks: [...loaded.remarks, ...notices] };
     });

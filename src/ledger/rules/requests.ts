@@ -59,6 +59,7 @@ export const openedItemOf = (input: Omit<NewItem, 'parent'>): OpenedItem => {
     unhashed,
     ...(stored === undefined ? {} : { stored }),
     ...(origin === undefined ? {} : { origin }),
+    ...(input.parameters === undefined ? {} : { parameters: input.parameters }),
   };
 };
 
@@ -210,7 +211,7 @@ const inputBytes = ({
   from = [],
 }: Partial<Pick<ItemInput, 'name' | 'origin' | 'parameters' | 'from'>>): number => {
   const values = parameters.reduce(
-    (sum, each) => sum + each.name.length + each.value.length + 8,
+    (sum, each) => sum + each.name.length + each.value.length + (each.origin?.length ?? 0) + 8,
     0,
   );
   return 6 * ((name?.length ?? 0) + (origin?.length ?? 0) + values) + FROM_BYTES * from.length;

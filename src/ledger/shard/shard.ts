@@ -15,7 +15,7 @@
 import { invariant } from '../../records/assert.ts';
 import type { CreateOnceOutcome } from '../../ports/directory.ts';
 import type { LockDescriptor } from '../../ports/locks.ts';
-import { capabilityMark } from '../../records/capabilities.ts';
+import { capabilityMark, marksOfValues } from '../../records/capabilities.ts';
 import { openRecord, sealRecord, sealedDigest } from '../../records/envelope.ts';
 import { layout } from '../../records/layout.ts';
 import { type ShardState } from '../rules/ledger.ts';
@@ -347,6 +347,8 @@ export class ShardLog {
     const contested = { number: number + 1, digest: '' };
     this.#contested = contested;
     if (keeps) await this.#context.ports.directory.makeDirectory(capabilityMark('kept-items'));
+    for (const mark of marksOfValues(operations.filter((each) => each.kind === 'add')))
+      await this.#context.ports.directory.makeDirectory(mark);
     const outcome = await this.#createOnce(path, bytes, number);
     this.#context.counters.transactions++;
     const isPassed = (): boolean => contested.digest === '' && this.state.number > number;

@@ -14,14 +14,33 @@ export const PLACE = '#';
 export const placeOf = (parameters: Parameters = []): number =>
   Number(parameters.find(({ name }) => name === PLACE)?.value ?? Infinity);
 
-/** Empty if the item is a file. */
+/** The column that has the name of the file, if `:::` multiplies files. */
+export const FILE = 'file';
+
+type Parameter = Parameters[number];
+
+/** Undefined unless the item is a file with values. */
+export const inputFileOf = (parameters?: Parameters): Required<Parameter> | undefined =>
+  parameters?.find((each): each is Required<Parameter> => each.origin !== undefined);
+
+/**
+ * The limit for the values of an item, joined by spaces. A command gets them in one variable, and
+ * Linux takes 128 KiB for that, with its name and its NUL.
+ */
+export const VALUES_BYTES_MAX = 128 * 1024 - 'FLOCKSTEP_INPUT=\0'.length;
+
+/** Only a job with the capability `long-values` has such a value. */
+export const isLongValue = ({ value }: Parameter): boolean => value.length > 4096;
+
+/** Empty if the item is only a file. */
 export const valuesOf = (parameters: Parameters = []): Parameters =>
   parameters.filter(({ name }) => name !== PLACE);
 
 /** Null if the item is a file. */
 export const textOfValues = (parameters?: Parameters): string | null => {
   const values = valuesOf(parameters);
-  return values.length === 0 ? null : values.map(({ value }) => value).join(' ');
+  const isFile = values.length === 0 || inputFileOf(values) !== undefined;
+  return isFile ? null : values.map(({ value }) => value).join(' ');
 };
 
 /** The content digest of an item of values. */

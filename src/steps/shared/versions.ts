@@ -46,7 +46,10 @@ export const withTag = (input: FoundInput, tag: string, job: EnteredJob | null):
   if (input.isFinished === true) return input;
   const origin = input.origin ?? input.name ?? input.id;
   const identity = job?.isNamed === false || input.oncePerContent === true ? null : origin;
-  const digest = hash('sha256', `flockstep-with-v1\0${JSON.stringify([input.id, identity, tag])}`);
+  const digest = hash(
+    'sha256',
+    `flockstep-with-v1\0${JSON.stringify([input.key ?? input.id, identity, tag])}`,
+  );
   return { ...input, origin, key: digest.slice(TAG_DIGITS) + tag };
 };
 

@@ -1,0 +1,56 @@
+/** Says what becomes of values that multiply other items, if the command has no placeholder for them. */
+import { FILE } from '../records/items/values.ts';
+import { commandExpander } from './expansion.ts';
+import { textsWithColumns, type CommandSource } from './template.ts';
+
+export interface Multiplied {
+  /** What the values are combined with. */
+  readonly others: 'files' | 'results' | 'values';
+  readonly columns: readonly string[];
+  /** Those among them that come from `:::`. */
+  readonly added: readonly string[];
+}
+
+/** No argument has a NUL character. */
+const markOf = (column: string): string => `\0${column}\0`;
+
+const isNamed = (source: CommandSource, column: string, { others }: Multiplied): boolean => {
+  const text = textsWithColumns(source).join(' ');
+  // The numbers continue those of the earlier job, which may not have begun yet.
+  if (others === 'results' && /^\d+$/.test(column)) return /\{\d+[/.]*\}/.test(text);
+  const forms = ['', '/', '//', '.', '/.'].map((part) => `{${column}${part}}`);
+  const variables = [...source.command.join(' ').matchAll(/\$\{?([A-Za-z_]\w*)/g)];
+  return forms.some((form) => text.includes(form)) || variables.some(([, name]) => name === column);
+};
+
+/** Null if the command names them all. `isPassed` says that it gets them all the same. */
+export const noticeOfUnnamed = (
+  source: CommandSource,
+  multiplied: Multiplied,
+): { text: string; isPassed: boolean } | null => {
+  const { others, columns, added } = multiplied;
+  const column = added.find((each) => !isNamed(source, each, multiplied));
+  if (column === undefined || source.command.length === 0) return null;
+  const parameters = [
+    ...(others === 'files' ? [{ name: FILE, value: '', origin: '' }] : []),
+    ...columns.map((name) => ({ name, value: markOf(name) })),
+  ];
+  const from = others === 'results' ? [] : undefined;
+  const expansion = commandExpander(source)({
+    path: 'input',
+    name: 'input',
+    id: '',
+    out: 'out',
+    parameters,
+    from,
+  });
+  const isPassed = 'argv' in expansion && expansion.argv.join().includes(markOf(column));
+  const isNumbered = /^\d+$/.test(column);
+  const lack = `the command has no ${others === 'results' && isNumbered ? 'placeholder' : `{${column}}`} for the values of :::`;
+  if (isPassed) {
+    const before = others === 'files' ? 'the path' : 'the other values of the item';
+    return { text: `${lack}, so it gets them after ${before}`, isPassed };
+  }
+  const how = isNumbered ? 'does not get them' : `gets them only as the variable ${column}`;
+  return { text: `${lack}, so it runs once for each of them, but ${how}`, isPassed };
+};

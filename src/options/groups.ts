@@ -1,0 +1,64 @@
+/** Splits the operands of a command line into the command and the groups of values after `:::`. */
+import { refuseUsage } from '../records/errors.ts';
+import { beginOfSources, type ValueSource } from '../records/items/combinations.ts';
+import type { Parsed } from './parse.ts';
+import { isExploring } from './unused.ts';
+
+/** Also behind a wrapper such as `env`, and in the script of a shell. */
+const GNU_PARALLEL = /(?:^|[\s/;&|(])(?:(?:env_)?parallel|parset|sem)(?:\s|$)/;
+
+/** Whether the command is GNU parallel and the items come from elsewhere, so that `:::` is its own. */
+export const leavesGroupsToCommand = ({ values, operands }: Parsed): boolean => {
+  const at = beginOfSources(operands);
+  return (
+    at >= 0 &&
+    values.header === undefined &&
+    (values.input ?? values.table ?? values['each-line']) !== undefined &&
+    operands.slice(0, at).some((word) => GNU_PARALLEL.test(word))
+  );
+};
+
+export const splitOperands = (
+  parsed: Parsed,
+): { command: readonly string[]; combinations: readonly string[] } => {
+  const { operands, command } = parsed;
+  const at = beginOfSources(operands);
+  return at < 0 || command.name === 'agent' || leavesGroupsToCommand(parsed)
+    ? { command: operands, combinations: [] }
+    : { command: operands.slice(0, at), combinations: operands.slice(at) };
+};
+
+/** Throws E_USAGE for what cannot be combined with the groups. */
+export const checkGroups = (parsed: Parsed, combinations: readonly string[]): void => {
+  const { values } = parsed;
+  const [mark] = combinations;
+  if (mark === undefined) return;
+  const option = values.input === undefined ? '--table' : '--input';
+  if ((values.input ?? values.table) !== undefined && mark.endsWith('+'))
+    refuseUsage(`${mark} cannot pair values with ${option}: put the pairs into a table`);
+  if (values.input !== undefined && (values.feedback === true || isExploring(parsed)))
+    refuseUsage('::: does not fit --feedback or an exploration, whose new files have no values');
+};
+
+const POSITION = /(?<!\$)\{([1-9]\d*)(\/\/|\/\.|\/|\.)?\}/g;
+
+/**
+ * With `--header :`, GNU parallel still takes `{1}`. The stored command says `{rate}` instead, because
+ * the items stay the same if the groups are reordered. The names in a file are not known yet.
+ */
+export const withNamedPositions = (
+  command: readonly string[],
+  sources: readonly ValueSource[],
+): string[] => {
+  const names: string[] = [];
+  for (const { from } of sources) {
+    if ('file' in from) break;
+    names.push(from.words[0]?.trim() ?? '');
+  }
+  return command.map((word) =>
+    word.replaceAll(POSITION, (whole, position: string, part: string = '') => {
+      const name = names[Number(position) - 1];
+      return name === undefined ? whole : `{${name}${part}}`;
+    }),
+  );
+};
