@@ -116,7 +116,13 @@ const checkTitles = ({ above, row, below }: Split): void => {
   );
 };
 
+/** One name beside an unnamed column of row numbers is no title. */
+const isBesideRowNumbers = (rows: readonly Row[]): boolean =>
+  rows[0]?.cells.length === 2 &&
+  rows.every(({ cells: [first = ''] }, at) => (at === 0 ? first === '' : /^\d+$/.test(first)));
+
 const indexOfHeader = (rows: readonly Row[], isNamed: (row: Row) => boolean): number => {
+  if (isBesideRowNumbers(rows)) return 0;
   const wide = rows.findIndex((row) => !isComment(row) && countOf(row) > 1);
   const at = wide >= 0 ? wide : rows.findIndex((row) => !isComment(row));
   const row = rows[at];
