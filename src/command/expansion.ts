@@ -44,6 +44,8 @@ import { relativePathOf } from './relative-path.ts';
 export interface CommandValues {
   /** The input's path on this host, or the text of an item of values. */
   readonly path: string;
+  /** The file of which `path` is a copy. `{//}` and the like use it. */
+  readonly original?: string;
   readonly id: string;
   /** Null when the command does not get an output directory. */
   readonly out: string | null;
@@ -153,7 +155,8 @@ export const replacementOf = (
   }
   const { adopted = false, stored = false, name = null } = values;
   const isCopy = (adopted || stored || values.from !== undefined) && name !== null;
-  return (isCopy ? [inputFileOf(values.parameters)?.value ?? name] : textsOf(values)).map(cut);
+  if (isCopy) return [cut(inputFileOf(values.parameters)?.value ?? name)];
+  return textsOf({ ...values, path: values.original ?? values.path }).map(cut);
 };
 
 /** Returns '' if `command` can be expanded, and otherwise a message for the user. */

@@ -1,5 +1,6 @@
 /**
- * Gives stored contents a second name in a flat directory of the output, for tools that read one.
+ * Copies stored contents to a flat directory of the output, for tools that read one. A link would let
+ * a program that rewrites its input change the stored file.
  *
  * Guarantee: a name appears with its whole content, and is durable when the call resolves.
  * Repeating the call changes nothing.
@@ -28,14 +29,14 @@ export class FlatFiles {
     const source = outputLayout.file(file.sha256);
     const target = `${file.folder}/${file.name ?? file.sha256}`;
     await this.#directories.make(file.folder);
-    const outcome = await this.#files.link(source, target).catch(async () => {
-      // Another master has stored the content, and this client may not see it yet.
-      const { kind } = await this.#files.hash(source, file.bytes, VISIBILITY_TIMEOUT_MS);
-      return kind === 'content' ? this.#files.link(source, target) : kind;
-    });
-    if (outcome === 'refused') {
+    if (!(await this.#files.exists(target))) {
       // Made beside the source, because a tool may read every name in the flat directory.
-      const copy = await this.#files.copyTemporary(parentOf(source), source, file);
+      const makeCopy = (): Promise<string | null> =>
+        this.#files.copyTemporary(parentOf(source), source, file);
+      let copy = await makeCopy();
+      // Another master has stored the content, and this client may not see it yet.
+      const found = copy ?? (await this.#files.hash(source, file.bytes, VISIBILITY_TIMEOUT_MS));
+      if (typeof found === 'object' && found.kind === 'content') copy = await makeCopy();
       if (copy !== null) await this.#files.replace(copy, target);
     }
     this.#directories.noteName(target);

@@ -4,16 +4,23 @@
  */
 import type { SharedDirectory } from '../ports/directory.ts';
 import type { Finding } from '../ledger/rules/invariants.ts';
-import { contentsOf, type CoverageEntry } from '../records/exploration/entry.ts';
+import {
+  folderOf,
+  reportPlaceOf,
+  type CoverageEntry,
+  type KeptInput,
+} from '../records/exploration/entry.ts';
 import { layout } from '../records/layout.ts';
 import { highestNumber, TRANSACTION_NAME } from '../records/segment.ts';
 import { entryPath, startsSegment } from './log.ts';
 import { CoverageMap } from './rules/coverage-map.ts';
 
+/** The digests of the kept files and their reports, each with the paths of its copies in the output. */
+export type KeptFiles = ReadonlyMap<string, ReadonlySet<string>>;
+
 export interface CoverageAudit {
   readonly entries: number;
-  /** The digests of the kept files and their reports. */
-  readonly contents: ReadonlySet<string>;
+  readonly contents: KeptFiles;
   readonly findings: readonly Finding[];
 }
 
@@ -31,6 +38,14 @@ const faultOf = (entry: CoverageEntry, map: CoverageMap, epoch: string): string 
   return isRepeated ? 'claims a feature that an earlier entry has' : '';
 };
 
+const note = (contents: Map<string, Set<string>>, input: KeptInput): void => {
+  const add = (sha256: string, ...copies: string[]): void =>
+    void contents.set(sha256, new Set([...(contents.get(sha256) ?? []), ...copies]));
+  const [folder, report] = [folderOf(input), reportPlaceOf(input)];
+  add(input.content, ...(folder === null ? [] : [`${folder}/${input.content}`]));
+  if (report !== null) add(report.sha256, `${report.folder}/${report.name}`);
+};
+
 /** Null unless the job explores. */
 export const auditCoverage = (
   directory: Pick<SharedDirectory, 'listFresh'>,
@@ -43,7 +58,7 @@ export const auditCoverage = (
   const names = segments.flatMap((name) => directory.listFresh(`${folder}/${name}`) ?? []);
   const last = highestNumber(names, TRANSACTION_NAME);
   const map = new CoverageMap();
-  const contents = new Set<string>();
+  const contents = new Map<string, Set<string>>();
   const until = (...findings: Finding[]): CoverageAudit => ({
     entries: map.number,
     contents,
@@ -56,7 +71,7 @@ export const auditCoverage = (
     const text = faultOf(entry, map, epoch);
     if (text !== '') return until({ path, text });
     map.apply(entry);
-    for (const content of entry.inputs.flatMap(contentsOf)) contents.add(content);
+    for (const input of entry.inputs) note(contents, input);
   }
   return until();
 };

@@ -6,18 +6,26 @@
  * map, so no execution would find it again.
  */
 import type { Lease } from '../ledger/ledger.ts';
-import type { ChildrenPort, LocalFile, MeasuredFile } from '../ports/children.ts';
+import type {
+  ChildrenPort,
+  CopiedInput,
+  LocalFile,
+  MeasuredFile,
+  Unmeasured,
+} from '../ports/children.ts';
 import type { Assignment, CommandResult } from '../ports/workers.ts';
+import { byPlace } from '../records/exploration/bugs.ts';
 import { campaignOf, type Campaign, type KeptInput } from '../records/exploration/entry.ts';
 import { plainFinding } from '../records/exploration/features.ts';
 import { KILLED, OUT_OF_MEMORY } from '../records/exploration/memory.ts';
-import { STDIN_SHELL } from '../records/exploration/options.ts';
 import { timeText } from '../words/error-text.ts';
-import { boundedText, FlockstepError } from '../records/errors.ts';
+import { FlockstepError } from '../records/errors.ts';
 import { formerFindings, unmeasuredFindings, type FormerFinding } from './former-findings.ts';
 import { Keeper, type KeeperContext, type LocalCandidate } from './keeper.ts';
 import { entriesOf } from './log.ts';
 import { RANKS } from './rules/judge.ts';
+import { isUnstarted, withStartError } from './rules/unstarted.ts';
+import { Sanitizing } from './sanitizing.ts';
 import { Seeds, type SeedsContext } from './seeds.ts';
 
 /** How often a master reads the log for its figures. Root also adds items and watches the plateau. */
@@ -29,6 +37,8 @@ const POLL_MS = { root: 500, other: 5_000 };
 const REPORT_MS = { least: 5_000, most: 60_000, partOfRun: 1 / 20 };
 /** The files that are selected or measured again in one step. */
 const FILES_AT_ONCE = 1024;
+/** Executors give the children of all inputs the same names, so a name begins with this much of the id. */
+const ID_CHARACTERS = 12;
 
 export interface ExplorerContext extends KeeperContext, SeedsContext {
   readonly children: ChildrenPort;
@@ -44,6 +54,8 @@ export interface Execution {
   readonly result: CommandResult;
   /** The executor itself was ended by a crash signal. */
   readonly hasCrashed: boolean;
+  /** The exit statuses that `--accept-exit` names one by one. */
+  readonly listedStatuses: readonly number[];
 }
 
 type Remeasured = 'again' | 'former-finding';
@@ -59,18 +71,12 @@ const crashOf = (
   return hasCrashed ? { finding: { kind: 'crash', signal: signal ?? '' } } : null;
 };
 
-/** The shell that redirects standard input reports a failed start only by a status and a message. */
-const withStartError = (result: CommandResult): CommandResult => {
-  const said = Buffer.from(result.stderrBase64 ?? '', 'base64').toString();
-  if ((result.exitStatus ?? 0) === 0 || !said.startsWith(`${STDIN_SHELL}: `)) return result;
-  const why = said.slice(STDIN_SHELL.length).replace(/^: (?:(?:line )?\d+: )?(?:exec: )?/, '');
-  return { ...result, exitStatus: null, startError: boundedText(why.split('\n')[0] ?? '') };
-};
-
 export class Explorer {
   readonly #context: ExplorerContext;
   readonly #keeper: Keeper;
   readonly #seeds: Seeds;
+  /** Null without a sanitizer build. */
+  readonly #sanitizing: Sanitizing | null;
   readonly #firstView: number;
   readonly #startedAtMs: number;
   #members: ReadonlySet<string> | null = null;
@@ -90,10 +96,12 @@ export class Explorer {
   constructor(context: ExplorerContext) {
     this.#context = context;
     this.#keeper = new Keeper(context);
+    const hasSanitizer = context.explore.coverage?.sanitizerArgv !== undefined;
+    this.#sanitizing = hasSanitizer ? new Sanitizing(this.#keeper, context.children) : null;
     this.#seeds = new Seeds(context, {
-      keep: async (candidates) => {
+      keep: async (batch, candidates) => {
         if (!this.#keeper.isOpen) await this.#keeper.refresh();
-        await this.#keep(candidates);
+        return this.#keep(batch, candidates);
       },
       isKept: (content) => this.#keeper.map.hasContent(content),
     });
@@ -119,7 +127,10 @@ export class Explorer {
   get campaign(): Campaign {
     const { map, discards } = this.#keeper;
     const { totals } = discards.addTo({ totals: map.totals }, map.bugs);
-    return campaignOf(totals, this.#context.clock.wall());
+    const campaign = campaignOf(totals, this.#context.clock.wall());
+    const open = [...map.bugs.values()].filter(({ kind, kept }) => kind === 'crash' && kept > 0);
+    const places = byPlace(open).length;
+    return places < open.length ? { ...campaign, places } : campaign;
   }
 
   /** Call this in each proved view, once the ledger is fenced. `members` are in rank order. */
@@ -174,7 +185,7 @@ export class Explorer {
     for (let at = 0; at < due.length && !this.#isDraining; at += FILES_AT_ONCE) {
       const some = due.slice(at, at + FILES_AT_ONCE);
       const files = await this.#filesOf(some);
-      if (explore.coverage === null) await this.#keep(unmeasuredFindings(some, files));
+      if (explore.coverage === null) await this.#keep('', unmeasuredFindings(some, files));
       else if (!(await this.#take(files, 'former-finding', some))) isWhole = false;
     }
     return isWhole;
@@ -239,8 +250,8 @@ export class Explorer {
     return this.#context.children.outOf(batchOf(lease));
   }
 
-  inputOf(lease: Lease, path: string): string {
-    return this.#context.children.inputOf?.(batchOf(lease), path) ?? path;
+  async copyInput(lease: Lease, path: string): Promise<CopiedInput> {
+    return (await this.#context.children.copyInput?.(batchOf(lease), path)) ?? {};
   }
 
   equip(worker: number, assignment: Assignment): Assignment {
@@ -249,7 +260,7 @@ export class Explorer {
 
   /**
    * Keeps the children of an execution that has ended, however it ended. Resolves to its result, or
-   * to a failure if they could not be measured.
+   * to a failure if the executor did not start or they could not be measured.
    */
   async judge(execution: Execution): Promise<CommandResult> {
     const { children, explore } = this.#context;
@@ -257,11 +268,12 @@ export class Explorer {
     const result = explore.readsStdin ? withStartError(execution.result) : execution.result;
     const isCutShort = result.isStopped === true || result.interruptedBy !== undefined;
     try {
-      if (result.released === true || result.startError !== null || isCutShort) return result;
+      if (result.released === true || isCutShort) return result;
+      if (result.startError !== null) return { ...result, isOfHost: true };
       if (result.exceededMemory === true) this.#warnOfMemory();
-      const failed = await this.#judgeChildren(execution);
-      if (failed === '') return result;
-      return this.#isDraining ? { ...result, isStopped: true } : { ...result, failed };
+      const failure = await this.#judgeChildren(execution);
+      if (failure === null) return result;
+      return this.#isDraining ? { ...result, isStopped: true } : { ...result, ...failure };
     } finally {
       await children.remove(batchOf(lease));
     }
@@ -275,8 +287,8 @@ export class Explorer {
     );
   }
 
-  /** Returns why the children could not be measured, or ''. */
-  async #judgeChildren({ lease, assignment, result, hasCrashed }: Execution): Promise<string> {
+  async #judgeChildren(execution: Execution): Promise<Unmeasured | null> {
+    const { lease, assignment, result, hasCrashed, listedStatuses } = execution;
     const { children, explore } = this.#context;
     const keeper = this.#keeper;
     if (!keeper.isOpen) await keeper.refresh();
@@ -288,7 +300,13 @@ export class Explorer {
       lease.rank !== RANKS.failingSeed && !keeper.map.hasContent(lease.content ?? lease.item);
     const input = isNew || crash !== null ? { name: lease.name ?? lease.item, path } : null;
     const batch = await children.collect(batchOf(lease), input, (id) => keeper.map.hasContent(id));
-    if ('failed' in batch) return batch.failed;
+    if ('failed' in batch) return batch;
+    const hasChildren = batch.skipped > 0 || batch.files.some(({ isInput }) => !isInput);
+    if (!hasChildren && isUnstarted(result, listedStatuses))
+      return {
+        failed: `the executor did not start (exit status ${result.exitStatus})`,
+        isOfHost: true,
+      };
     const candidateOf = (file: MeasuredFile): LocalCandidate =>
       file.isInput
         ? {
@@ -297,10 +315,14 @@ export class Explorer {
             parent: lease.parent ?? null,
             ...crash,
           }
-        : { ...file, source: 'child', parent: lease.item };
+        : {
+            ...file,
+            name: `${file.content.slice(0, ID_CHARACTERS)}/${file.name}`,
+            source: 'child',
+            parent: lease.item,
+          };
     keeper.discards.children += batch.skipped;
-    await this.#keep(batch.files.map(candidateOf));
-    return '';
+    return this.#keep(batchOf(lease), batch.files.map(candidateOf));
   }
 
   /**
@@ -328,10 +350,6 @@ export class Explorer {
     const ungrouped = new Map(former.map((each) => [each.content, each.ungrouped]));
     try {
       const batch = await children.measure(name, files, isKnown);
-      if ('failed' in batch) {
-        if (!this.#isDraining) warn(batch.failed);
-        return false;
-      }
       const candidateOf = (file: MeasuredFile): LocalCandidate => ({
         ...file,
         source,
@@ -341,7 +359,12 @@ export class Explorer {
       });
       const findings = (): number => map.totals.crashes + map.totals.hangs;
       const before = findings();
-      await this.#keep(batch.files.map(candidateOf));
+      const failure =
+        'failed' in batch ? batch : await this.#keep(name, batch.files.map(candidateOf));
+      if (failure !== null) {
+        if (!this.#isDraining) warn(failure.failed);
+        return false;
+      }
       const sound = before - findings();
       if (source === 'former-finding' && sound > 0)
         warn(`findings that this build runs well join the corpus: ${sound} of ${files.length}`);
@@ -351,11 +374,16 @@ export class Explorer {
     }
   }
 
-  async #keep(candidates: readonly LocalCandidate[]): Promise<void> {
-    await this.#keeper.keep(candidates);
+  async #keep(batch: string, candidates: readonly LocalCandidate[]): Promise<Unmeasured | null> {
+    if (this.#sanitizing === null) await this.#keeper.keep(candidates);
+    else {
+      const failure = await this.#sanitizing.keep(batch, candidates);
+      if (failure !== null) return failure;
+    }
     // A dropped master may have linked an entry after root's, which has now discarded a file here.
     if (this.#members !== null) await this.#keeper.finishOthers(this.#members);
     if (this.end !== null) this.#context.stop();
+    return null;
   }
 
   /** Why the campaign ends before its work does, or null. */

@@ -57,8 +57,9 @@ type Marks = Pick<NewEntry, 'end' | 'remeasured' | 'build'>;
 /** The local files of the candidates, by their digests. */
 const pathsOf = (candidates: readonly LocalCandidate[]): Map<string, string> => {
   const paths = new Map<string, string>();
-  for (const { content, path, examination } of candidates) {
-    paths.set(content, path);
+  for (const candidate of candidates) {
+    const { examination } = candidate.sanitizerCrash ?? candidate;
+    paths.set(candidate.content, candidate.path);
     if (typeof examination === 'object' && examination.report !== undefined)
       paths.set(examination.report.content, examination.report.path);
   }
@@ -104,6 +105,27 @@ export class Keeper {
     return this.#queue.run(() => this.#log.refresh());
   }
 
+  /**
+   * The candidates that would now join the corpus, and those of the corpus that are measured again.
+   * No later map makes another one join, except to fill the reserve.
+   */
+  async chosenForCorpus(candidates: readonly LocalCandidate[]): Promise<LocalCandidate[]> {
+    const choose = (): LocalCandidate[] => {
+      const { inputs } = judge(this.map, candidates, this.#policy()).entry;
+      const kept = new Set(inputs.flatMap(({ content, finding }) => (finding ? [] : content)));
+      return candidates.filter(({ content, source, finding }) =>
+        source === 'again' ? !finding && !this.map.bugOf(content) : kept.has(content),
+      );
+    };
+    if (this.map.program === this.#program && choose().length === 0) return [];
+    await this.#context.awaitValidProof();
+    await this.#queue.run(async () => {
+      if (this.#failure !== null) throw this.#failure.error;
+      await this.#refreshForProgram();
+    });
+    return choose();
+  }
+
   /** All steps. When this resolves, the kept files are durable, and will become items. */
   async keep(candidates: readonly LocalCandidate[]): Promise<void> {
     const { entry, discards } = judge(this.map, candidates, this.#policy());
@@ -144,9 +166,11 @@ export class Keeper {
 
   async #commitAll(candidates: readonly LocalCandidate[]): Promise<void> {
     if (this.#failure !== null) throw this.#failure.error;
+    // An entry names a file twice if it joins the corpus and crashes the sanitizer build.
+    const size = ENTRY_INPUTS_MAX / (candidates.some((each) => each.sanitizerCrash) ? 2 : 1);
     try {
-      for (let at = 0; at < candidates.length; at += ENTRY_INPUTS_MAX)
-        await this.#commit(candidates.slice(at, at + ENTRY_INPUTS_MAX));
+      for (let at = 0; at < candidates.length; at += size)
+        await this.#commit(candidates.slice(at, at + size));
     } catch (error) {
       this.#failure = { error };
       throw error;

@@ -18,7 +18,7 @@ import { hasReadOwnShards } from '../ledger/rules/shard-owners.ts';
 import { shardOf } from '../ledger/rules/ledger.ts';
 import { positionOf } from '../ledger/rules/order.ts';
 import { contentOf, openedItemOf, type NewItem } from '../ledger/rules/requests.ts';
-import type { ChildrenPort, LocalFile, MeasuredFile } from '../ports/children.ts';
+import type { ChildrenPort, LocalFile, MeasuredFile, Unmeasured } from '../ports/children.ts';
 import { pacer } from '../ports/pacer.ts';
 import { ENTRY_INPUTS_MAX } from '../records/exploration/entry.ts';
 import { inputOf } from '../records/items/item-input.ts';
@@ -48,7 +48,10 @@ export interface SeedsContext extends Pick<
 }
 
 interface SeedKeeping {
-  readonly keep: (candidates: readonly LocalCandidate[]) => Promise<void>;
+  readonly keep: (
+    batch: string,
+    candidates: readonly LocalCandidate[],
+  ) => Promise<Unmeasured | null>;
   readonly isKept: (content: string) => boolean;
 }
 
@@ -190,14 +193,13 @@ export class Seeds {
       const size = Math.min(BATCH.growth * this.#batchSize, (seeds.length * BATCH.ms) / tookMs);
       this.#batchSize = Math.min(ENTRY_INPUTS_MAX, Math.max(BATCH.first, Math.floor(size)));
       const parents = new Map(seeds.map((seed) => [contentOf(seed), seed.parent]));
-      if (files.length > 0)
-        await this.#keeping.keep(
-          files.map((file) => ({
-            ...file,
-            source: 'seed',
-            parent: parents.get(file.content) ?? null,
-          })),
-        );
+      const candidates = files.map((file): LocalCandidate => ({
+        ...file,
+        source: 'seed',
+        parent: parents.get(file.content) ?? null,
+      }));
+      const failure = files.length === 0 ? null : await this.#keeping.keep(name, candidates);
+      if (failure !== null) files = this.#giveUp(failure);
     } finally {
       await children.remove(name);
     }
@@ -233,11 +235,14 @@ export class Seeds {
   }
 
   async #measure(name: string, files: readonly LocalFile[]): Promise<readonly MeasuredFile[]> {
-    const { children, warn } = this.#context;
+    const { children } = this.#context;
     if (this.#isStopped) return [];
     const batch = await children.measure(name, files, () => false);
-    if (!('failed' in batch)) return batch.files;
-    if (!this.#isStopped && !this.#hasWarned) warn(batch.failed);
+    return 'failed' in batch ? this.#giveUp(batch) : batch.files;
+  }
+
+  #giveUp({ failed }: Unmeasured): [] {
+    if (!this.#isStopped && !this.#hasWarned) this.#context.warn(failed);
     this.#hasWarned = true;
     return [];
   }

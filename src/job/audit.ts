@@ -39,7 +39,7 @@ import { atOnce, decodeSnapshot } from '../ledger/rules/snapshot.ts';
 import { latestViewNumber } from '../members/rules/view.ts';
 import { damagedEndings, isEndingsName } from '../ledger/endings.ts';
 import { auditEvidence } from '../proof/evidence.ts';
-import { auditCoverage } from '../explore/audit.ts';
+import { auditCoverage, type KeptFiles } from '../explore/audit.ts';
 import { COVERAGE_BYTES_MAX } from '../records/exploration/entry.ts';
 import { COVERAGE } from '../records/generated/coverage.ts';
 import { REQUEST_NAME } from '../steering/log.ts';
@@ -76,6 +76,8 @@ export interface Audit {
   readonly items: number;
   /** Entries of the coverage log. Present if the job explores. */
   readonly coverage?: number;
+  /** Present if the job explores. */
+  readonly kept?: KeptFiles;
   /** Null if the output directory was not checked. */
   readonly results: number | null;
   readonly findings: readonly (Finding & { readonly root: 'dir' | 'output' })[];
@@ -134,7 +136,7 @@ export const auditDirectory = ({ directory, output }: AuditSources): Audit => {
     openAt(directory, path, COVERAGE, COVERAGE_BYTES_MAX),
   );
   findings.push(...(coverage?.findings ?? []));
-  const kept = coverage?.contents ?? [];
+  const kept = coverage?.contents.keys() ?? [];
   const results =
     output === null
       ? null
@@ -147,7 +149,7 @@ export const auditDirectory = ({ directory, output }: AuditSources): Audit => {
     ...proofFailuresOf(evidence),
     transactions: ledger.transactions,
     items: ledger.items.size,
-    ...(coverage === null ? {} : { coverage: coverage.entries }),
+    ...(coverage === null ? {} : { coverage: coverage.entries, kept: coverage.contents }),
     results: results?.count ?? null,
     findings: [
       ...findings.map((finding) => ({ root: 'dir' as const, ...finding })),

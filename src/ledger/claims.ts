@@ -113,10 +113,11 @@ export class Claims {
       result,
       exhausted,
     }: Pick<Extract<Request, { kind: 'fail' }>, 'reason' | 'said' | 'result' | 'exhausted'>,
+    isOfHost = false,
   ): void {
     if (result === undefined || exhausted !== undefined) return;
     const failure = { name, reason, said };
-    this.health.recordFailure(this.context.incarnation, failure, result.durationMs);
+    this.health.recordFailure(this.context.incarnation, failure, result.durationMs, isOfHost);
   }
 
   /** Counts this master's success at once, because it ends a run of failures. */

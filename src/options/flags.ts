@@ -232,7 +232,7 @@ const EXPLORATION = {
   ),
   'sanitizer-build': flag(
     text('BINARY'),
-    'the target built with a sanitizer, with which each crash runs again for its report; the value ' +
+    'the target built with a sanitizer, which runs each kept input and each crash; the value ' +
       'may include arguments (default: those of --coverage)',
     { notForAgent },
   ),

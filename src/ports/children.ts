@@ -2,7 +2,7 @@
  * The children of executions on the worker's host: where an executor writes them, and what they
  * cover. Nothing here writes to the shared disk.
  */
-import type { Examination } from '../records/exploration/bugs.ts';
+import type { Examination, SanitizerCrash } from '../records/exploration/bugs.ts';
 import type { Finding, Measurement } from '../records/exploration/features.ts';
 import type { Assignment } from './workers.ts';
 
@@ -41,18 +41,26 @@ export interface Batch {
 /** The reason why the files could not be measured. */
 export interface Unmeasured {
   readonly failed: string;
+  /** See `CommandResult.isOfHost`. */
+  readonly isOfHost?: true;
 }
+
+/** The files that crash the sanitizer build, by their paths. */
+export type Sanitized = ReadonlyMap<string, SanitizerCrash>;
+
+/** Without `copy`, the executor gets the input itself. */
+export type CopiedInput = { readonly copy?: string } | { readonly refusal: string };
 
 export type IsKnown = (content: string) => boolean;
 
 export interface ChildrenPort {
   /** The {out} of the batch with this name. Creates nothing. */
   outOf(batch: string): string;
-  /** The path under which the executor gets the file `path`. It is valid until `remove`. */
-  inputOf?(batch: string, path: string): string;
+  /** Copies the file `path` for the executor, which may change it. The copy lasts until `remove`. */
+  copyInput?(batch: string, path: string): Promise<CopiedInput>;
   /** Creates {out}, and adds what the engine needs to the assignment. */
   equip(batch: string, worker: number, assignment: Assignment): Assignment;
-  /** Measures the files in {out}, after `input` if there is one. */
+  /** Measures the files in {out}, after `input` if there is one, as it was before the execution. */
   collect(batch: string, input: LocalFile | null, isKnown: IsKnown): Promise<Batch | Unmeasured>;
   /** Measures copies of files that lie elsewhere. */
   measure(
@@ -60,6 +68,8 @@ export interface ChildrenPort {
     files: readonly LocalFile[],
     isKnown: IsKnown,
   ): Promise<Batch | Unmeasured>;
+  /** Runs the sanitizer build on files of the measured batch. */
+  sanitize?(batch: string, files: readonly LocalFile[]): Promise<Sanitized | Unmeasured>;
   remove(batch: string): Promise<void>;
   /** Ends the running measurements, and fails all later ones. With `batch`, ends only that one. */
   abort(batch?: string): void;

@@ -86,6 +86,8 @@ export interface CommandResult {
   readonly spoolErrno?: string;
   /** The reason that the worker gave for failing the item. */
   readonly failed?: string;
+  /** The attempt has failed because a program cannot run on this host, whatever the item is. */
+  readonly isOfHost?: true;
   /** The worker returned the item without attempting it. */
   readonly released?: true;
   /**

@@ -11,6 +11,7 @@ import { splitWords } from '../words/words.ts';
 import type { Parsed } from '../options/parse.ts';
 import { isExploring } from '../options/unused.ts';
 import { hybridOf } from './hybrid.ts';
+import { withoutWrappers } from './wrappers.ts';
 import type { Settings } from '../options/settings.ts';
 
 /** The time that SymCC's own drivers allow. */
@@ -36,7 +37,7 @@ const coverageWords = (
   { engine, readsStdin }: Pick<ExploreOptions, 'engine' | 'readsStdin'>,
 ): string[] => {
   const [program = '', ...own] = wordsOf('--coverage', typed);
-  const given = own.length > 0 || engine !== 'symcc' ? own : command.slice(1);
+  const given = own.length > 0 || engine !== 'symcc' ? own : withoutWrappers(command).slice(1);
   const words = given.map((word) => word.replaceAll(placeholder, AFL_INPUT));
   const hasInput = readsStdin || words.some((word) => word.includes(AFL_INPUT));
   return [program, ...words, ...(hasInput ? [] : [AFL_INPUT])];
@@ -55,7 +56,7 @@ const checkFlags = ({ values, given }: Parsed, settings: Settings, engine: strin
     usage('--extension and --stdin exclude each other');
   if (given.has('reserve') && values.keep === 'all')
     usage('--reserve and --keep all exclude each other');
-  const isShell = /(?:^|\/)(?:ba|da|z)?sh$/.test(settings.master.command[0] ?? '');
+  const isShell = /(?:^|\/)(?:ba|da|z)?sh$/.test(withoutWrappers(settings.master.command)[0] ?? '');
   if (isShell && engine === 'symcc' && /^\S+$/.test(values.coverage ?? ''))
     usage(`the target is a script, so give --coverage its arguments: '${values.coverage} {}'`);
 };

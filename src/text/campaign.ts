@@ -23,10 +23,11 @@ export const bugCountOf = ({ bugs, crashes }: Campaign): number | undefined =>
   bugs ?? (crashes === 0 ? 0 : undefined);
 
 export const findingsText = (campaign: Campaign): string => {
-  const { crashes, hangs, unreproduced = 0, fixedBugs = 0 } = campaign;
+  const { crashes, hangs, unreproduced = 0, fixedBugs = 0, places } = campaign;
   const bugs = bugCountOf(campaign);
+  const where = places === undefined ? '' : ` at ${plural(places, 'place')}`;
   const counts = [
-    ...(bugs === undefined ? [] : [plural(bugs, 'bug')]),
+    ...(bugs === undefined ? [] : [plural(bugs, 'bug') + where]),
     crashesText(crashes) + (unreproduced === 0 ? '' : ` (${unreproduced} not reproduced)`),
     plural(hangs, 'hang'),
   ];
@@ -89,13 +90,18 @@ export const campaignLines = (campaign: Campaign, fuzzers?: Status['fuzzers']): 
 
 /** Names the likely mistake if executions have run and the figures show nothing. */
 export const campaignHints = (campaign: Campaign, executions: number): string[] => {
-  const { edges, kept, discarded, crashes, hangs } = campaign;
+  const { edges, kept, discarded, imported, crashes, hangs } = campaign;
   if (executions === 0) return [];
   if (kept + discarded + crashes + hangs === 0)
     return [
       'no execution left a child: a target must be built with SymCC and open {}',
       '(or give --stdin); any other executor must write into {out}.',
       'Once that is corrected, --rerun all runs the seeds again',
+    ];
+  if (edges > 0 && kept + imported + crashes + hangs === 0)
+    return [
+      'no child reached anything new. If all inputs look alike to the coverage build,',
+      "give it its arguments, as in --coverage './app-afl -x {}'",
     ];
   return edges === 0 && kept > 0
     ? ['no child was measured, so every content was kept: give --coverage']

@@ -1,6 +1,6 @@
 /** The text of `findings`. Types, frames and reports come from the target, and are not trusted. */
 import type { Bug } from '../job/exploration/bugs.ts';
-import { frameText, OVERFLOW, titleOf, type Frame } from '../records/exploration/bugs.ts';
+import { byPlace, frameText, OVERFLOW, titleOf, type Frame } from '../records/exploration/bugs.ts';
 import type { Campaign } from '../records/exploration/entry.ts';
 import type { Findings } from '../records/generated/findings.ts';
 import { plural, printable, shellWords, sizeText } from '../words/words.ts';
@@ -114,14 +114,24 @@ const hintLines = (bugs: readonly ListedBug[], { idCharacters }: FindingsView): 
     return `hint:       ${ids.slice(0, IDS_NAMED).join(', ')}${more}: ${hint}`;
   });
 
+const placeLines = (groups: readonly ListedBug[][], { idCharacters }: FindingsView): string[] =>
+  groups.flatMap((bugs) => {
+    const top = bugs[0]?.frames[0];
+    if (bugs.length < 2 || top === undefined) return [];
+    const ids = bugs.map(({ id }) => id.slice(0, idCharacters)).join(', ');
+    return [`one place:  ${ids} crash in ${frameText(top)}, and may be one fault`];
+  });
+
 export const listText = (record: Findings, view: FindingsView): string => {
   const { bugs } = record;
   const [first] = bugs;
   if (first === undefined) return textOf(['no crash or hang was found', ...limitLines(record)]);
   const isLarge = bugs.some(({ state, isMinimized }) => state === 'open' && !isMinimized);
+  const groups = byPlace(bugs.filter(({ state }) => state === 'open'));
   return textOf([
-    ...tableLines(bugs, view),
+    ...tableLines([...groups.flat(), ...bugs.filter(({ state }) => state !== 'open')], view),
     '',
+    ...placeLines(groups, view),
     ...countLines(bugs, view),
     ...limitLines(record),
     ...hintLines(bugs, view),

@@ -166,10 +166,11 @@ export const eventLine = (event: MasterEvent): string | null => {
     case 'resting': {
       const { host, failures, reason, said } = event;
       const cause = printable(said === '' ? reason : `${reason}: ${said}`);
-      return (
-        `the last ${failures} commands on ${printable(host)} all failed at once (${cause}): ` +
-        `other hosts go on, this one tries an item now and then`
-      );
+      const what =
+        failures > 1
+          ? `the last ${failures} commands on ${printable(host)} all failed at once`
+          : `a command on ${printable(host)} failed`;
+      return `${what} (${cause}): other hosts go on, this one tries an item now and then`;
     }
     case 'new-bugs':
       return newBugsText(event.bugs);

@@ -18,7 +18,10 @@ import type { WorkContext } from './context.ts';
 /** `out` is the attempt's stage if it has one. */
 export type AssignmentBuilder = (
   lease: Lease,
-  input: Pick<CommandValues, 'path' | 'shared'> & { readonly prefix?: readonly string[] },
+  input: Pick<CommandValues, 'path' | 'shared'> & {
+    readonly prefix?: readonly string[];
+    readonly copy?: string;
+  },
   out: string | null,
 ) => Assignment | { readonly refusal: string };
 
@@ -29,11 +32,11 @@ export const assignmentBuilder = (
   const namesFile = versions?.port.namesFile ?? ((): boolean => false);
   const expand = commandExpander(options, namesFile);
   const bytesMax = options.outputBytesMax;
-  return (lease, { path, prefix, shared }, out) => {
+  return (lease, { path, copy, prefix, shared }, out) => {
     const scratch = pool.scratch?.() ?? null;
-    const input = workload.inputOf?.(lease, path) ?? path;
     const values = {
-      path: input,
+      path: copy ?? path,
+      original: path,
       out: workload.outOf(lease, out),
       scratch,
       shared,

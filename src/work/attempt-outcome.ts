@@ -320,7 +320,7 @@ export class AttemptOutcome {
       result === undefined ? {} : { result: attempt.summary, said: lastOutputLine(result) };
     const about = { final, ...this.retryAfter(lease, failure), ...details };
     const counted = { ...about, reason: boundedText(reason) };
-    this.context.ledger.claims.recordFailure(lease.name ?? lease.item, counted);
+    this.context.ledger.claims.recordFailure(lease.name ?? lease.item, counted, result?.isOfHost);
     const moved = await this.parts.commit.failure(attempt, reason, about, files);
     if ('lost' in moved) return this.releaseAttempt(lease, result);
     if (moved.ok && moved.phase === 'failed') return this.reportFailed(lease, reason, result);

@@ -5,6 +5,7 @@
 import { hasSpool } from '../commit/commit.ts';
 import type { Explorer } from '../explore/explorer.ts';
 import type { Lease } from '../ledger/ledger.ts';
+import type { CopiedInput } from '../ports/children.ts';
 import type { HybridPort } from '../ports/hybrid.ts';
 import { deferred, type Deferred } from '../ports/queues.ts';
 import type { Assignment, CommandResult } from '../ports/workers.ts';
@@ -53,8 +54,8 @@ export class Exploration implements Workload {
     return this.context.explorer.outOf(lease);
   }
 
-  inputOf(lease: Lease, path: string): string {
-    return this.context.explorer.inputOf(lease, path);
+  copyInput(lease: Lease, path: string): Promise<CopiedInput> {
+    return this.context.explorer.copyInput(lease, path);
   }
 
   equip(worker: number, assignment: Assignment): Assignment {
@@ -63,7 +64,9 @@ export class Exploration implements Workload {
 
   judge(loop: WorkLoop, running: Running, result: CommandResult): void {
     const hasCrashed = findingOf(result, this.context.options) !== null;
-    const judged = this.context.explorer.judge({ ...running, result, hasCrashed });
+    const { acceptExit } = this.context.options;
+    const listedStatuses = acceptExit === 'any' ? [] : acceptExit;
+    const judged = this.context.explorer.judge({ ...running, result, hasCrashed, listedStatuses });
     this.pending.set(running, { result, judged });
     loop.track(
       judged.then((ended) => {

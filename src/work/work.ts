@@ -438,7 +438,12 @@ export class Work {
       nowMs: clock.now(),
       isPending: trouble !== null && ledger.counts().pending > 0,
     };
-    const state = this.backoff.update(trouble, about);
+    // A master whose commands are long claims rarely, but holds its items meanwhile.
+    const othersHold = trouble !== null && ledger.counts().leased > this.active;
+    const state = this.backoff.update(
+      othersHold ? { ...trouble, othersWork: true } : trouble,
+      about,
+    );
     if (state === 'works') return Infinity;
     if (state === 'begins') {
       const { failures = 0, last = null } = trouble ?? {};
@@ -533,7 +538,8 @@ export class Work {
     const out = workload.stagesOut ? await corpus.stage(lease.item, lease.token) : null;
     const isOver = (): boolean => this.draining || this.context.ledger.wasRevoked(lease);
     const laidOut = (lease.from ?? options.shared) && (await corpus.layOut?.(lease, isOver));
-    const input = { ...opened, ...laidOut };
+    const copied = workload.copyInput && (await workload.copyInput(lease, opened.path));
+    const input = { ...opened, ...laidOut, ...copied };
     this.contents.prefetch(this.queue.leases.slice(0, pool.size));
     // The file calls above may have hung for longer than the lease lives.
     // So may those of `begin`, or another item's between that check and this function's next step.

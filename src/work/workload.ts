@@ -4,6 +4,7 @@
  */
 import type { Lease } from '../ledger/ledger.ts';
 import type { NewItem } from '../ledger/rules/requests.ts';
+import type { CopiedInput } from '../ports/children.ts';
 import type { OutputFile } from '../ports/results.ts';
 import type { Assignment, CommandResult } from '../ports/workers.ts';
 import type { VersionsAtEnd } from './attempt-versions.ts';
@@ -42,8 +43,8 @@ export interface Workload {
   readonly holdsClaims: boolean;
   /** The {out} of an attempt. `stage` is null unless `stagesOut`. */
   outOf(lease: Lease, stage: string | null): string | null;
-  /** The path under which the command gets the item's file, if that is another one. */
-  inputOf?(lease: Lease, path: string): string;
+  /** Present if the command gets a copy of the item's file. */
+  copyInput?(lease: Lease, path: string): Promise<CopiedInput>;
   /** The assignment as the worker gets it. */
   equip(worker: number, assignment: Assignment): Assignment;
   /** Takes the result of a command, and calls `loop.endAttempt` once, now or later. */

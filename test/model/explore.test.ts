@@ -13,6 +13,7 @@ import type { CoverageEntry } from '../../src/records/exploration/entry.ts';
 import { parseFeatures } from '../../src/records/exploration/features.ts';
 import type { ExploreOptions } from '../../src/records/exploration/options.ts';
 import { simulate, type SimulatedWorld } from '../../src/sim/index.ts';
+import type { SimulatedCommand } from '../../src/sim/workers.ts';
 import { amount } from '../support/long.ts';
 import { overriding } from '../support/overriding.ts';
 import { outcomeOf, startMaster, type Started } from './cluster.ts';
@@ -28,12 +29,27 @@ interface Plan {
   readonly options: Partial<MasterOptions>;
   /** Runs in place of the link of each entry that keeps files. */
   readonly onEntry?: (link: () => Promise<void>, self: Started) => Promise<void>;
+  /** The program that cannot start on this master's host. */
+  readonly lacks?: 'executor' | 'coverage build' | 'sanitizer build';
 }
+
+const SANITIZED: ExploreOptions = {
+  ...EXPLORE,
+  coverage: { argv: ['app'], sanitizerArgv: ['app-asan'], digest: 'b'.repeat(64), hangMs: 1_000 },
+};
+/** Only the sanitizer build crashes on this node. */
+const OVERFLOWS = 5;
+const UNLOADED: ReturnType<SimulatedCommand> = {
+  ...{ exitStatus: 127, durationMs: 5 },
+  stderr: 'app: error while loading shared libraries: libsymcc-rt.so\n',
+};
 
 class Campaign {
   /** The node of each execution, in order. */
   readonly executed: number[] = [];
   readonly entries: CoverageEntry[] = [];
+  /** The content of each run of the sanitizer build. */
+  readonly sanitized: string[] = [];
   readonly #world: SimulatedWorld;
   readonly #nodes: number;
   readonly #durationMs: number;
@@ -47,14 +63,16 @@ class Campaign {
     world.files.put('input/seed', Buffer.from('0 seed'));
   }
 
-  start(client: number, { options, onEntry = (link) => link() }: Plan): Started {
+  start(client: number, { options, onEntry = (link) => link(), lacks }: Plan): Started {
     const started: Started = startMaster(this.#world, {
       client,
       workers: options.workers ?? 2,
       options: { explore: EXPLORE, renewIntervalMs: 0, ...options },
       command: (input, { item, token }) =>
-        this.#execute(Buffer.from(input).toString(), `${item}-${token}`),
-      around: (ports) => this.#portsOf(ports, (link) => onEntry(link, started)),
+        lacks === 'executor'
+          ? UNLOADED
+          : this.#execute(Buffer.from(input).toString(), `${item}-${token}`),
+      around: (ports) => this.#portsOf(ports, (link) => onEntry(link, started), lacks),
     });
     return started;
   }
@@ -75,23 +93,43 @@ class Campaign {
   }
 
   /** The path of a child is its content. */
-  #portsOf(ports: MasterPorts, onEntry: (link: () => Promise<void>) => Promise<void>): MasterPorts {
+  #childrenPort(lacks: Plan['lacks']): ChildrenPort {
+    const refusal = { failed: `the ${lacks} cannot be started`, isOfHost: true } as const;
     const fileOf = (text: string, index: number): MeasuredFile => ({
       ...{ name: text, path: text, content: contentDigest(Buffer.from(text)), bytes: text.length },
       ...{ isInput: index === 0, ...parseFeatures(`${Number.parseInt(text, 10)}`) },
     });
-    const children: ChildrenPort = {
+    return {
       outOf: (batch) => batch,
       equip: (_batch, _worker, assignment) => assignment,
       collect: async (batch, input) => {
+        if (lacks === 'coverage build') return refusal;
         const files = (this.#outs.get(batch) ?? []).map(fileOf);
         return { files: files.slice(input === null ? 1 : 0), skipped: 0 };
       },
       measure: async () => ({ failed: 'not simulated' }),
+      sanitize: async (_batch, files) => {
+        if (lacks === 'sanitizer build') return refusal;
+        const paths = files.map(({ path }) => path);
+        this.sanitized.push(...paths);
+        await this.#world.sleep(3);
+        const examination = { type: 'heap-buffer-overflow', frames: [] };
+        const crash = { finding: { kind: 'crash' }, examination } as const;
+        const crashing = paths.filter((path) => Number.parseInt(path, 10) === OVERFLOWS);
+        return new Map(crashing.map((path) => [path, crash]));
+      },
       remove: async () => {},
       abort: () => {},
       close: async () => {},
     };
+  }
+
+  #portsOf(
+    ports: MasterPorts,
+    onEntry: (link: () => Promise<void>) => Promise<void>,
+    lacks: Plan['lacks'],
+  ): MasterPorts {
+    const children = this.#childrenPort(lacks);
     const directory = overriding(ports.directory, {
       createOnce: async (path, bytes, options) => {
         if (!path.includes('/coverage/')) return ports.directory.createOnce(path, bytes, options);
@@ -126,6 +164,14 @@ class Campaign {
     assert.equal(new Set(features).size, features.length, 'no feature is new twice');
     const corpus = this.#world.files.paths().filter((path) => path.startsWith('output/corpus/'));
     assert.equal(corpus.length, this.#nodes);
+  }
+
+  assertSanitizedOnce(): void {
+    const inputs = this.entries.flatMap((entry) => entry.inputs);
+    const seen = this.sanitized.map((text) => contentDigest(Buffer.from(text)));
+    for (const { content, name } of inputs)
+      assert.equal(seen.filter((each) => each === content).length, 1, name);
+    assert.equal(this.entries.at(-1)?.totals.bugs, 1);
   }
 }
 
@@ -220,6 +266,50 @@ test('P-252: after all masters are killed, the next run finishes their entries',
     assert.equal((await campaign.start(0, { options, onEntry }).exit).kind, 'killed');
     await campaign.assertComplete([campaign.start(1, { options })]);
   }));
+
+for (const lacks of ['executor', 'coverage build', 'sanitizer build'] as const)
+  test(`a host that cannot start the ${lacks} uses up no input, and is named`, async () => {
+    // With long executions, the sound master claims nothing for more than a minute.
+    const long = lacks === 'executor' ? [[1, 3, 90_000] as const] : [];
+    for (const [rank, nodes, durationMs] of [[0, 15, 40] as const, ...long])
+      await simulate({ seed: lacks, clients: 2 }, async (world) => {
+        const campaign = new Campaign(world, nodes, durationMs);
+        const options = { size: 2, workers: 1, explore: SANITIZED, acceptExit: 'any' as const };
+        const masters = [0, 1].map((each) =>
+          campaign.start(each, {
+            options: { ...options, rank: each, memberTtlMs: 300_000 },
+            ...(each === rank && { lacks }),
+          }),
+        );
+        await campaign.assertComplete(masters);
+        if (nodes > OVERFLOWS) campaign.assertSanitizedOnce();
+        const named = masters.map(({ events }) =>
+          events.flatMap((event) => (event.kind === 'resting' ? [event.host] : [])),
+        );
+        assert.deepEqual(named[1 - rank], []);
+        assert.deepEqual(new Set(named[rank]), new Set([`host-${rank}`]));
+      });
+  });
+
+for (const moment of ['before', 'after'] as const)
+  test(`the sanitizer build sees each kept input once, if a master is killed ${moment} an entry`, async () => {
+    for (const nth of [1, 2, 3])
+      await simulate({ seed: nth, clients: 2 }, async (world) => {
+        const campaign = new Campaign(world, 15);
+        const onEntry = at(nth + 1, async (link, { master }) => {
+          if (moment === 'after') await link();
+          void world.sleep(0).then(() => master.kill());
+          await NEVER;
+        });
+        const options = { size: 1, explore: SANITIZED };
+        assert.equal((await campaign.start(0, { options, onEntry }).exit).kind, 'killed');
+        await campaign.assertComplete([campaign.start(1, { options })]);
+        campaign.assertSanitizedOnce();
+        const { length } = campaign.sanitized;
+        await campaign.assertComplete([campaign.start(0, { options })]);
+        assert.equal(campaign.sanitized.length, length, 'a resumed campaign runs none again');
+      });
+  });
 
 test('P-253: a master that starts reads one segment of the log, and one that follows reads on', () =>
   simulate({ seed: 'segments' }, async (world) => {

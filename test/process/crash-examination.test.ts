@@ -275,6 +275,17 @@ test('a sanitizer build without an answer loses no crash, and fixes none', async
   }
 });
 
+test('a sanitizer build that cannot start has not seen a kept input', async () => {
+  for (const text of [
+    'echo "==1==Shadow memory range is taken" >&2; exit 1',
+    `echo "app: libc.so.6: version \\\`GLIBC_2.99' not found (required by app)" >&2; exit 1`,
+  ]) {
+    const build = buildOf([script(':')], { sanitizerArgv: [script(text)] });
+    const examiner = new BatchExaminer(build, fresh(), 'test');
+    assert.ok('failed' in (await examiner.sanitize([{ name: 'kept', path: fileWith('') }])), text);
+  }
+});
+
 test('the program may write to its copy of a read-only input', async () => {
   const input = fileWith('text');
   chmodSync(input, 0o444);
@@ -326,7 +337,8 @@ test('the printed command passes any words on, and keeps the stored file', () =>
     [directory, hostile, hostile, '', 'input.a b', 'text'].join('|'),
   );
   assert.doesNotMatch(line, /(?!\n)\p{Cc}/u);
-  assert.equal(pasted(reproducingCommand(buildOf([script('cat')]), stored, false)).stdout, 'text');
+  const rewrites = buildOf([script('cat; echo changed >/dev/stdin')]);
+  assert.equal(pasted(reproducingCommand(rewrites, stored, false)).stdout, 'text');
   assert.equal(readFileSync(stored, 'utf8'), 'text');
 });
 

@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { contentDigest } from '../../src/records/content.ts';
@@ -329,12 +330,138 @@ test('the advice on an executor without children works, and --coverage is missed
   assert.match(stderr, /warning: without --coverage[^]*give --stdin[^]*--rerun all/);
   await job.call(0, `${EXPLORE} --stdin --rerun all -- ./executor`);
   assert.deepEqual(job.contents('out/corpus'), ['seed', 'seedx', 'seedxx']);
-  for (const command of ['logs out 0', 'cancel out 0']) {
-    const refused = await job.call(2, command);
-    for (const text of ['seedx', 'seedxx'])
-      assert.ok(refused.stderr.includes(contentDigest(Buffer.from(text))), refused.stderr);
+  const { stdout } = await job.call(0, 'results out --columns input');
+  const refusals = [await job.call(2, 'logs out 0'), await job.call(2, 'cancel out 0')];
+  for (const text of ['seedx', 'seedxx']) {
+    const name = `${contentDigest(Buffer.from(text)).slice(0, 12)}/0`;
+    for (const said of [stdout, ...refusals.map((each) => each.stderr)])
+      assert.ok(said.includes(name), said);
+    await job.call(0, `logs out ${name}`);
   }
 });
+
+/** Each input of up to three letters has two children. The target rejects every input. */
+const TREE = `text=$(cat "$1"); [ \${#text} -gt 3 ] && exit 1
+for last in a b; do printf "$text$last" >"$SYMCC_OUTPUT_DIR/$last"; done; exit 1`;
+
+test(
+  'a master that lacks a library of the executor leaves the inputs to the other',
+  { skip },
+  async (t) => {
+    const job = prepare(t, TREE);
+    writeFileSync(job.path('in/seed'), 's');
+    const compile = (input: string, ...words: string[]): void =>
+      void execFileSync('clang', ['-w', '-xc', '-', ...words], { input, cwd: job.path('.') });
+    compile('int runtime(void) { return 0; }', '-shared', '-o', 'libruntime.so');
+    const main =
+      'int main(int count, char **words) { return runtime() + execv("executor", words); }';
+    compile(`#include <unistd.h>\nint runtime(void); ${main}`, '-L.', '-lruntime', '-o', 'app');
+    const line = 'master --create --size 2 --engine symcc --input in --output out --workers 2';
+    const [lacking, sound] = await Promise.all(
+      ['/nonexistent', job.path('.')].map((LD_LIBRARY_PATH, rank) => {
+        const where = { cwd: job.path('.'), environment: { LD_LIBRARY_PATH } };
+        return flockstep(t, `${line} --rank ${rank} -- ./app {}`.split(' '), where).ended;
+      }),
+    );
+    assert.deepEqual([lacking?.status, sound?.status], [0, 0], lacking?.stderr);
+    const tree = (text: string): string[] =>
+      text.length > 3 ? [text] : [text, ...tree(`${text}a`), ...tree(`${text}b`)];
+    assert.deepEqual(job.contents('out/corpus'), tree('s').toSorted());
+    const said = lacking?.stderr ?? '';
+    assert.ok(said.includes(` on ${hostname()} `), said);
+    assert.match(
+      said,
+      /the executor did not start \(exit status 127\): .*libruntime.*other hosts go on/,
+    );
+  },
+);
+
+test('inputs on which no host could start the executor have failed, and can be retried', async (t) => {
+  const job = prepare(t, `[ "$(cat "$1")" = s ] || [ -e mended ] || exec ./absent\n${TREE}`);
+  writeFileSync(job.path('in/seed'), 's');
+  const { stderr } = await job.call(1, `${EXPLORE} -- ./executor {}`);
+  assert.match(stderr, /the executor did not start/);
+  writeFileSync(job.path('mended'), '');
+  await job.call(0, `${EXPLORE} --retry-failed -- ./executor {}`);
+  assert.equal(job.contents('out/corpus').length, 15);
+});
+
+const REWRITING = `echo "$2" >>marks; printf A >"$3/a"; printf B >"$3/b"; printf changed >"$1"
+case $2 in */a) rm "$1";; esac`;
+
+test('a program that rewrites its input changes neither a seed nor a stored file', async (t) => {
+  const job = prepare(t, REWRITING);
+  await job.call(0, `${EXPLORE} -- ./executor {} {.} {out}`);
+  assert.deepEqual(
+    [job.contents('in'), job.contents('out/corpus')],
+    [['seed'], ['A', 'B', 'seed']],
+  );
+  assert.match(
+    job.executions()[0] ?? '',
+    /\bin\/seed$/,
+    'the parts of a path are those of the seed',
+  );
+  assert.deepEqual(readdirSync(job.path('tmp')), []);
+  await job.call(0, 'verify out --contents');
+
+  const [a = '', b = ''] = ['A', 'B'].map((text) => contentDigest(Buffer.from(text)));
+  const stored = job.path(`out/files/${b.slice(0, 2)}/${b}`);
+  writeFileSync(job.path(`out/corpus/${a}`), 'x');
+  writeFileSync(stored, 'x');
+  const { stdout, stderr } = await job.call(1, 'verify out --contents');
+  assert.doesNotMatch(stderr, /--rerun/);
+  const remedies = stdout.match(/(?<=is damaged; restore it: ).*/g) ?? [];
+  assert.equal(remedies.length, 2, stdout);
+  execFileSync('sh', ['-ec', remedies.join('\n')]);
+  await job.call(0, 'verify out --contents');
+  for (const path of [stored, job.path(`out/corpus/${b}`)]) rmSync(path);
+  const lost = await job.call(1, 'verify out --contents');
+  assert.match(lost.stdout, /is missing; no run makes it again/);
+  assert.doesNotMatch(lost.stderr, /--rerun/);
+});
+
+/** Logs each input. It crashes on one that the coverage build runs well, until it is fixed. */
+const SANITIZER = `#!/bin/sh
+text=$(cat "$1"); printf changed >"$1"; [ -z "$text" ] || echo "$text" >>"$LOG"
+[ "$text" != E ] || exit 9`;
+
+test(
+  'the sanitizer build runs each kept input once, and a crash stays in the corpus',
+  { skip },
+  async (t) => {
+    const job = prepare(
+      t,
+      'for child in E Ex Lx x; do printf $child >"$SYMCC_OUTPUT_DIR/$child"; done',
+    );
+    job.build('-O0');
+    const install = (script: string): void =>
+      writeFileSync(job.path('asan'), script.replaceAll('$LOG', job.path('marks')), {
+        mode: 0o755,
+      });
+    const explore = async (): Promise<Status['campaign']> => {
+      const builds = '--coverage ./faulty --sanitizer-build ./asan --hang-timeout 60 --reserve 0';
+      const words = `${EXPLORE} ${builds} --json -- env A=b timeout 90 ./executor {}`.split(' ');
+      const environment = { AFL_CRASH_EXITCODE: '9' };
+      const ended = await inProcess(words, { cwd: job.path('.'), environment });
+      assert.equal(ended.status, 0, ended.stderr);
+      return reportIn(ended).campaign;
+    };
+    install(SANITIZER);
+    for (const run of ['first', 'resumed']) {
+      assert.equal((await explore())?.bugs, 1, run);
+      assert.deepEqual(job.executions().toSorted(), ['E', 'Lx', 'seed'], run);
+    }
+    assert.deepEqual(
+      [job.contents('out/corpus'), job.contents('out/crashes')],
+      [['E', 'Lx', 'seed'], ['E']],
+    );
+    install(SANITIZER.replace('!= E', '!= Lx'));
+    const { bugs, crashes } = (await explore()) ?? {};
+    assert.deepEqual([bugs, crashes], [1, 1]);
+    const { stdout } = await job.call(0, 'results out --findings --columns bytes,fixed');
+    assert.match(stdout, /^1\t\d.*\n2\t-\n$/, 'a new build sees the corpus again');
+  },
+);
 
 test('the tasks of a launcher explore as the masters of one run', async (t) => {
   const job = prepare(t, 'echo "$(cat "$1")" >>marks; for n in a b; do printf $n >"$2/$n"; done');

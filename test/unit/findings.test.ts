@@ -61,6 +61,17 @@ test('rows with the same title name as many callers as tell them apart', () => {
   ]);
 });
 
+test('open bugs that crash at one line are listed together, and named as such', () => {
+  const bugs = [12, 40, 12].map((line, at) => ({
+    ...{ ...BUG, id: `${at}`.repeat(16) },
+    frames: [{ function: 'parse', file: '/src/app.c', line }, { function: `caller${at}` }],
+  }));
+  assert.deepEqual(list(bugs).match(/^\d{8}/gm), ['00000000', '22222222', '11111111']);
+  assert.deepEqual(list(bugs).match(/^one place:.*/gm), [
+    'one place:  00000000, 22222222 crash in parse (app.c:12), and may be one fault',
+  ]);
+});
+
 test('the details name the lines of a bug, if it has several', () => {
   assert.match(detailText({ ...BUG, lines: [12, 40] }, VIEW), /^lines: +12, 40; each may be /m);
   assert.doesNotMatch(detailText(BUG, VIEW), /^lines:/m);

@@ -368,12 +368,14 @@ test('an {out} with too many files has its new name synced before a record can n
   assert.deepEqual(calls.slice(1).sort(), ['sync ', 'sync failures', `sync ${dirname(kept)}`]);
 });
 
-test('the name of a flat file is synced after its link', async (t) => {
-  const { store, calls, write } = scene(t);
+test('a flat file is a copy, whose name is synced', async (t) => {
+  const { at, store, calls, write } = scene(t);
   write(STORED, OUTPUT);
   await store.expose([{ ...STREAM, folder: 'corpus' }]);
-  assert.equal(calls[0], `link corpus/${STREAM.sha256}`);
-  assert.deepEqual(calls.slice(1).sort(), ['sync ', 'sync corpus']);
+  assert.deepEqual(calls.slice(-2).sort(), ['sync ', 'sync corpus']);
+  const copy = at(`corpus/${STREAM.sha256}`);
+  assert.deepEqual(fs.readFileSync(copy), fs.readFileSync(at(STORED)));
+  assert.equal(fs.statSync(copy).nlink, 1);
 });
 
 for (const [state, script] of [

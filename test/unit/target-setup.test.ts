@@ -2,6 +2,10 @@
 import assert from 'node:assert/strict';
 import * as fs from 'node:fs';
 import { test } from 'node:test';
+import { isUnstarted } from '../../src/explore/rules/unstarted.ts';
+import { withoutWrappers } from '../../src/run/wrappers.ts';
+import { campaignHints } from '../../src/text/campaign.ts';
+import { noResult } from '../../src/work/attempt.ts';
 import { splitWords } from '../../src/words/words.ts';
 import { BuildWatch } from '../../src/targets/coverage/build-watch.ts';
 import {
@@ -27,6 +31,39 @@ test('quotes group words, and nothing is expanded', () => {
     [String.raw`"a\"`, null],
   ] as const)
     assert.deepEqual(splitWords(text), words, text);
+});
+
+test('the target is the first program behind its wrappers', () => {
+  for (const [line, target] of Object.entries({
+    'timeout -k 5 90 /bin/cat -v {}': '/bin/cat -v {}',
+    '/usr/bin/env -C /bin A=b nice -n 5 cat {}': 'cat {}',
+    './objdump -d /bin/cat {}': './objdump -d /bin/cat {}',
+    './timeout 1 {}': './timeout 1 {}',
+  }))
+    assert.equal(withoutWrappers(line.split(' ')).join(' '), target);
+});
+
+test('a campaign in which all inputs look alike points to the arguments of the coverage build', () => {
+  const alike = { edges: 3, kept: 0, discarded: 9, imported: 0, crashes: 0, hangs: 0 };
+  assert.match(campaignHints(alike, 1).join(' '), /look alike.*--coverage/);
+  assert.deepEqual(campaignHints({ ...alike, kept: 1 }, 1), []);
+});
+
+test("an executor that never started is told from a target's own exit status", () => {
+  for (const [exitStatus, said, listed, expected] of [
+    [127, '', [], true],
+    [126, 'timeout: failed to run command', [], true],
+    [1, "app: libc.so.6: version `GLIBC_2.34' not found (required by app)", [1], true],
+    [0, 'app: error while loading shared libraries: libz3.so', [], true],
+    [127, 'app: symbol lookup error: app: undefined symbol: _sym_initialize', [127], true],
+    [1, 'bad input', [], false],
+    [127, '', [127], false],
+    [127, 'This is SymCC running with the QSYM backend', [], false],
+  ] as const) {
+    const stderrBase64 = Buffer.from(said).toString('base64');
+    const result = { ...noResult({ item: '', token: 1 }, 1), exitStatus, stderrBase64 };
+    assert.equal(isUnstarted(result, listed), expected, `${exitStatus} ${said}`);
+  }
 });
 
 /** The options as the runtime of ASan reads them. */

@@ -9,6 +9,7 @@ import {
   type Verification,
 } from '../../records/generated/verification.ts';
 import { auditDirectory, UNFINISHED_RECORD, type Audit } from '../../job/audit.ts';
+import { auditKeptFiles, auditRetiredCopies } from '../../job/exploration/kept-files.ts';
 import { placeOfJob } from '../../job/locate.ts';
 import { findJob } from '../../job/open.ts';
 import { FlockstepError, refuseUsage } from '../../records/errors.ts';
@@ -20,12 +21,14 @@ import { auditContents, auditRetired } from '../../job/store/content-audit.ts';
 import { ContentIndex } from '../../job/store/content-index.ts';
 import { remakeAdvice } from '../../job/store/remake-line.ts';
 import type { RealDirectory } from '../../fs/directory.ts';
+import type { Finding } from '../../ledger/rules/invariants.ts';
+import { outputLayout } from '../../records/output-layout.ts';
 
 const FINDINGS_MAX = 10_000;
 const FINDINGS_SHOWN = 100;
 
 const recordOf = (audit: Audit & Pick<Verification, 'contents'>): Verification => {
-  const { findings, ...counts } = audit;
+  const { findings, kept: _, ...counts } = audit;
   const record: Verification = {
     schema: 'flockstep-verification-v1',
     exitCode: findings.length === 0 ? 0 : 1,
@@ -71,7 +74,10 @@ const textOf = (record: Verification, roots: Readonly<Record<string, string>>): 
   ].join('\n');
 };
 
-/** Afterwards, whatever was found counts as lost for every reader. */
+const inOutput = (findings: readonly Finding[]): Audit['findings'] =>
+  findings.map((finding) => ({ root: 'output', ...finding }));
+
+/** Afterwards, whatever was found counts as lost for every reader. Leaves out the kept files. */
 const withContents = async (
   audit: Audit,
   directory: RealDirectory,
@@ -80,8 +86,9 @@ const withContents = async (
   if (audit.findings.some(({ root }) => root === 'output'))
     await new ContentIndex(directory, audit.epoch).discard();
   const { files, findings } = await auditContents(output);
-  const damaged = findings.map((finding) => ({ root: 'output' as const, ...finding }));
-  return { ...audit, contents: files, findings: [...damaged, ...audit.findings] };
+  const kept = new Set(Array.from(audit.kept?.keys() ?? [], outputLayout.file));
+  const others = audit.findings.filter(({ path }) => !kept.has(path));
+  return { ...audit, contents: files + kept.size, findings: [...inOutput(findings), ...others] };
 };
 
 export const verify = async (parsed: Parsed): Promise<number> => {
@@ -104,12 +111,15 @@ export const verify = async (parsed: Parsed): Promise<number> => {
     refuseUsage('--contents checks results: name the output directory of the job');
   const retired = contents && output !== null && job === null ? await auditRetired(output) : null;
   const audit = retired ?? auditDirectory({ directory, output: measured });
-  const record = recordOf(
-    contents && output !== null ? await withContents(audit, directory, output) : audit,
-  );
+  const isRead = contents && output !== null;
+  const checked = isRead ? await withContents(audit, directory, output) : audit;
+  const ofKept = isRead
+    ? await (retired ? auditRetiredCopies(output) : auditKeptFiles(output, audit.kept ?? new Map()))
+    : [];
+  const record = recordOf({ ...checked, findings: [...checked.findings, ...inOutput(ofKept)] });
   const roots = { dir: directory.root, output: output?.root ?? '' };
   const status = await printRecord(record, parsed.values, () => textOf(record, roots));
-  const hasLoss = record.findings.some(
+  const hasLoss = checked.findings.some(
     ({ root, text }) => root === 'output' && !text.endsWith(UNFINISHED_RECORD),
   );
   if (contents && hasLoss) {

@@ -5,7 +5,11 @@
  * Invariant: a file that is discarded on an older map would be discarded on every later map of the
  * same program. So a master needs the newest map only if it keeps something.
  */
-import { shortHash, type Examination } from '../../records/exploration/bugs.ts';
+import {
+  shortHash,
+  type Examination,
+  type SanitizerCrash,
+} from '../../records/exploration/bugs.ts';
 import {
   INPUT_NAME_CHARACTERS_MAX,
   type CoverageEntry,
@@ -44,6 +48,8 @@ export interface Candidate extends Measurement, Pick<KeptInput, 'content' | 'nam
    */
   readonly source: KeptInput['source'] | 'again' | 'former-finding';
   readonly examination?: Examination;
+  /** The file runs well in the coverage build, but not in the sanitizer build. */
+  readonly sanitizerCrash?: SanitizerCrash | undefined;
   /** A seed that has just been executed. */
   readonly isInput?: boolean;
   /** What an earlier release, which knew no bugs, has stored about a former finding. */
@@ -138,6 +144,20 @@ class Draft {
     if (rank === null) return this.#discard(candidate);
     this.#cover(features);
     this.#keep(candidate, { rank });
+  }
+
+  /**
+   * Call this after `take`. The file stays in the corpus, because an error that only a sanitizer sees
+   * must not hide the code behind it.
+   */
+  takeSanitizerCrash(candidate: Candidate): void {
+    const { content, sanitizerCrash } = candidate;
+    if (sanitizerCrash === undefined) return;
+    const last = this.inputs.findLast((input) => input.content === content);
+    if ((last === undefined ? this.#map.bugOf(content) : last.finding) !== undefined) return;
+    const crashed = { ...candidate, ...sanitizerCrash };
+    const bug = this.#admit(crashed, crashed.finding);
+    if (bug !== null) this.#keepFinding(crashed, crashed.finding, bug, {});
   }
 
   /** A seed is an item already. If it is kept, the fuzzers get it. */
@@ -279,7 +299,10 @@ export const judge = (
   policy: Policy,
 ): Verdict => {
   const draft = new Draft(map, policy);
-  for (const candidate of candidates) draft.take(candidate);
+  for (const candidate of candidates) {
+    draft.take(candidate);
+    draft.takeSanitizerCrash(candidate);
+  }
   const { inputs, totals, bugs, discards, hasNewFinding } = draft;
   const entry = { inputs, features: [...draft.features], totals };
   if (bugs.changed.size === 0) return { entry, discards, hasNewFinding };

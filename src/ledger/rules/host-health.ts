@@ -33,6 +33,8 @@ interface MemberHealth {
    */
   longest: number;
   last: Failure | null;
+  /** A failure since the last success was certainly the host's. */
+  isUnfit: boolean;
   claimedAtMs: number;
   /**
    * The number of items that the member has claimed, from the logs or its own report, whichever is
@@ -104,9 +106,10 @@ export class HostHealth {
     health.taken = Math.max(health.taken, report.taken);
   }
 
-  recordFailure(incarnation: string, failure: Failure, durationMs: number): void {
+  recordFailure(incarnation: string, failure: Failure, durationMs: number, isOfHost = false): void {
     const health = this.healthOf(incarnation);
-    health.failures = durationMs < QUICK_MS ? health.failures + 1 : 0;
+    health.isUnfit ||= isOfHost;
+    health.failures = isOfHost || durationMs < QUICK_MS ? health.failures + 1 : 0;
     health.last = failure;
   }
 
@@ -114,6 +117,7 @@ export class HostHealth {
     const health = this.healthOf(incarnation);
     health.longest = Math.max(health.longest, health.failures);
     health.failures = 0;
+    health.isUnfit = false;
   }
 
   healthOf(incarnation: string): MemberHealth {
@@ -121,6 +125,7 @@ export class HostHealth {
       failures: 0,
       longest: 0,
       last: null,
+      isUnfit: false,
       taken: 0,
       reportedFailing: null,
       claimedAtMs: Number.NEGATIVE_INFINITY,
@@ -129,10 +134,10 @@ export class HostHealth {
     return health;
   }
 
-  /** Whether all recent commands of the member have failed quickly. */
+  /** Whether all recent commands of the member have failed quickly, or one for a lack of its host. */
   isFailing(incarnation: string): boolean {
-    const { failures, longest, reportedFailing } = this.healthOf(incarnation);
-    return reportedFailing ?? failures >= Math.max(FAILURES_MIN, 2 * longest);
+    const { failures, longest, isUnfit, reportedFailing } = this.healthOf(incarnation);
+    return reportedFailing ?? (isUnfit || failures >= Math.max(FAILURES_MIN, 2 * longest));
   }
 
   /** Whether the item recently failed on this member, and a healthy member has not tried it yet. */

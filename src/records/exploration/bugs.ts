@@ -2,6 +2,7 @@
 import { hash } from 'node:crypto';
 import { basename } from 'node:path';
 import type { Coverage } from '../generated/coverage.ts';
+import type { Finding } from './features.ts';
 
 /** A group of findings, as the coverage log stores it. */
 export type BugState = NonNullable<Coverage['bugs']>[number];
@@ -19,6 +20,12 @@ export interface Diagnosis extends Cause {
 
 /** `unexamined` means that the crash was not run again, or that this run gave no answer. */
 export type Examination = Diagnosis | 'unreproduced' | 'unexamined';
+
+/** What the sanitizer build shows on a file that the coverage build runs well. */
+export interface SanitizerCrash {
+  readonly finding: Finding;
+  readonly examination: Diagnosis;
+}
 
 export const FRAMES_MAX = 3;
 
@@ -49,6 +56,17 @@ export const isSameRecursion = (a: Cause, b: Cause): boolean =>
 /** For two crashes of the same build. */
 export const isSameBug = (a: Cause, b: Cause): boolean =>
   (familyOf(a) === familyOf(b) && siteOf(a) === siteOf(b)) || isSameRecursion(a, b);
+
+/** Groups the bugs that crash at the same source line, in the order of each group's first bug. */
+export const byPlace = <T extends Pick<Cause, 'frames'>>(bugs: readonly T[]): T[][] => {
+  const groups = new Map<string | T, T[]>();
+  for (const bug of bugs) {
+    const [top] = bug.frames;
+    const key = top?.line === undefined ? bug : `${top.file}:${top.line}`;
+    groups.set(key, [...(groups.get(key) ?? []), bug]);
+  }
+  return [...groups.values()];
+};
 
 export const shortHash = (text: string): string => hash('sha256', text).slice(0, 16);
 

@@ -7,16 +7,27 @@
  * it after a crash.
  */
 import { randomBytes } from 'node:crypto';
-import { rmSync, symlinkSync } from 'node:fs';
-import { resolve } from 'node:path';
+import { chmodSync, rmSync, statSync } from 'node:fs';
+import { basename } from 'node:path';
+import { copyInput } from '../../fs/input-calls.ts';
 import { removeGradually } from '../../fs/remove-gradually.ts';
 import { walkTree, type WalkEntry } from '../../fs/walk.ts';
-import type { Batch, ChildrenPort, IsKnown, LocalFile, Unmeasured } from '../../ports/children.ts';
+import type {
+  Batch,
+  ChildrenPort,
+  CopiedInput,
+  IsKnown,
+  LocalFile,
+  Sanitized,
+  Unmeasured,
+} from '../../ports/children.ts';
 import type { Assignment } from '../../ports/workers.ts';
 import type { ExploreOptions } from '../../records/exploration/options.ts';
-import { isFlockstepError, storeError } from '../../records/errors.ts';
+import { invariant } from '../../records/assert.ts';
+import { errnoOf, isFlockstepError, storeError } from '../../records/errors.ts';
 import { OUTPUT_FILES_MAX } from '../../records/limits.ts';
 import { bytesOfText } from '../../words/bytes.ts';
+import { printable } from '../../words/words.ts';
 import { killMarked } from '../../process/process-group.ts';
 import { makePrivateDirectory, scratchParent } from '../../workers/host-resources.ts';
 import { Neighbours, newScratch } from '../../workers/neighbours.ts';
@@ -43,6 +54,8 @@ export class LocalChildren implements ChildrenPort {
   /** The key is the name of the batch that the workspace holds. */
   readonly #busy = new Map<string, Workspace>();
   readonly #idle: Workspace[] = [];
+  /** The file whose copy the executor of each batch has got, and may have changed. */
+  readonly #originals = new Map<string, string>();
   readonly #checks: TargetChecks;
   readonly #builds: BuildWatch;
   #made = 0;
@@ -66,22 +79,27 @@ export class LocalChildren implements ChildrenPort {
     return `${this.#root}/${batch}`;
   }
 
-  #linkOf(batch: string): string | null {
+  /** The copy has a directory of its own, because a program may write further files beside it. */
+  async copyInput(batch: string, path: string): Promise<CopiedInput> {
     const { extension } = this.#options.explore;
-    return extension === undefined ? null : `${this.#root}/${batch}.${extension}`;
-  }
-
-  inputOf(batch: string, path: string): string {
-    const link = this.#linkOf(batch);
-    if (link === null) return path;
-    makePrivateDirectory(this.#root);
+    const directory = `${this.outOf(batch)}.input`;
+    const copy = `${directory}/${extension === undefined ? basename(path) : `input.${extension}`}`;
+    makePrivateDirectory(directory);
+    const target = bytesOfText(copy);
     try {
-      rmSync(link, { force: true });
-      symlinkSync(bytesOfText(resolve(path)), link);
+      rmSync(target, { force: true });
+      await copyInput(bytesOfText(path), target);
+      chmodSync(target, statSync(target).mode | 0o600);
     } catch (error) {
-      throw storeError('make', link, error);
+      const errno = errnoOf(error);
+      // A list may name a directory, which is never a stored file.
+      if (errno === 'EISDIR') return {};
+      if (errno === 'ENOENT' || errno === 'EACCES')
+        return { refusal: `not run: ${printable(path)} cannot be read (${errno})` };
+      throw storeError('copy an input to', copy, error);
     }
-    return link;
+    this.#originals.set(batch, path);
+    return { copy };
   }
 
   equip(batch: string, worker: number, assignment: Assignment): Assignment {
@@ -118,8 +136,9 @@ export class LocalChildren implements ChildrenPort {
         role: 'child',
         list: files.get(name + FEATURES),
       }));
+    const path = this.#originals.get(batch) ?? input?.path ?? '';
     const own: Source[] =
-      input === null ? [] : [{ ...input, role: 'input', list: files.get(FEATURES) }];
+      input === null ? [] : [{ ...input, path, role: 'input', list: files.get(FEATURES) }];
     return this.#measure(batch, [...own, ...children], isKnown);
   }
 
@@ -141,7 +160,15 @@ export class LocalChildren implements ChildrenPort {
     const workspace = this.#idle.pop() ?? this.#newWorkspace();
     this.#busy.set(batch, workspace);
     if (this.#isAborted) await workspace.stop();
-    return workspace.measure(sources, isKnown);
+    const measured = await workspace.measure(sources, isKnown);
+    return 'failed' in measured ? { ...measured, isOfHost: true } : measured;
+  }
+
+  async sanitize(batch: string, files: readonly LocalFile[]): Promise<Sanitized | Unmeasured> {
+    const workspace = this.#busy.get(batch);
+    invariant(workspace !== undefined, 'a batch is measured before the sanitizer build sees it');
+    const found = await workspace.sanitize(files);
+    return 'failed' in found ? { ...found, isOfHost: true } : found;
   }
 
   #newWorkspace(): Workspace {
@@ -159,8 +186,8 @@ export class LocalChildren implements ChildrenPort {
     const workspace = this.#busy.get(batch);
     // If a removal fails, `close` removes the directory together with its parent.
     await removeGradually(this.outOf(batch)).catch(() => undefined);
-    const link = this.#linkOf(batch);
-    if (link !== null) await removeGradually(link).catch(() => undefined);
+    if (this.#originals.delete(batch))
+      await removeGradually(`${this.outOf(batch)}.input`).catch(() => undefined);
     if (workspace === undefined) return;
     if (await workspace.clear()) this.#idle.push(workspace);
     else await workspace.remove().catch(() => undefined);

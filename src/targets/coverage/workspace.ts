@@ -4,6 +4,7 @@
  *   inputs/     the files to measure, named by numbers, so that no name of a child reaches a tool
  *   again/      the same for a second try
  *   crashes/    the second runs of crashes, and their reports
+ *   sanitized/  the same for the files that only the sanitizer build may crash on
  *
  * It is reused, because making and removing directories costs more than a small batch.
  */
@@ -12,7 +13,14 @@ import { copyFile } from 'node:fs/promises';
 import { hashFile, hashSmallFile } from '../../fs/content.ts';
 import { yieldIfDue } from '../../fs/listing.ts';
 import { QUICK_REMOVAL_BYTES_MAX, removeGradually } from '../../fs/remove-gradually.ts';
-import type { Batch, IsKnown, MeasuredFile, Unmeasured } from '../../ports/children.ts';
+import type {
+  Batch,
+  IsKnown,
+  LocalFile,
+  MeasuredFile,
+  Sanitized,
+  Unmeasured,
+} from '../../ports/children.ts';
 import {
   parseFeatures,
   type Finding,
@@ -87,6 +95,7 @@ export class Workspace {
   readonly #showmap: Showmap | null;
   readonly #checks: TargetChecks | undefined;
   readonly #crashes: BatchExaminer | null;
+  readonly #sanitized: BatchExaminer | null;
   /** The content of `inputs`, by number. */
   #files: MeasuredFile[] = [];
   /** The directory holds nothing else, or a later batch would measure that too. */
@@ -104,6 +113,7 @@ export class Workspace {
       new BatchExaminer(coverage, `${directory}/crashes`, mark, (why) =>
         checks?.noteSanitizerRefusal(why),
       );
+    this.#sanitized = coverage && new BatchExaminer(coverage, `${directory}/sanitized`, mark);
   }
 
   /** Call `clear` before the next batch. */
@@ -126,6 +136,11 @@ export class Workspace {
     if (unexamined) return unexamined;
     this.#isTidy = true;
     return { files: this.#files, skipped };
+  }
+
+  /** For files of the measured batch. */
+  async sanitize(files: readonly LocalFile[]): Promise<Sanitized | Unmeasured> {
+    return (await this.#sanitized?.sanitize(files)) ?? new Map();
   }
 
   /** Fills `inputs` with each new content once. Returns how many children or imports it left out. */
@@ -238,6 +253,7 @@ export class Workspace {
         else await removeGradually(path);
       }
       await this.#crashes?.clear();
+      await this.#sanitized?.clear();
       return !this.#isStopped;
     } catch {
       return false;
@@ -247,7 +263,7 @@ export class Workspace {
   /** Ends a running measurement, and fails all later ones. */
   async stop(): Promise<void> {
     this.#isStopped = true;
-    await Promise.all([this.#showmap?.close(), this.#crashes?.stop()]);
+    await Promise.all([this.#showmap?.close(), this.#crashes?.stop(), this.#sanitized?.stop()]);
   }
 
   async remove(): Promise<void> {

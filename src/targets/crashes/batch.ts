@@ -1,8 +1,8 @@
 /** Examines the crashes of a batch. Only in a flood of one bug are some of them left out. */
 import { yieldIfDue } from '../../fs/listing.ts';
 import { removeGradually } from '../../fs/remove-gradually.ts';
-import type { MeasuredFile, Unmeasured } from '../../ports/children.ts';
-import { familyOf, siteOf } from '../../records/exploration/bugs.ts';
+import type { LocalFile, MeasuredFile, Sanitized, Unmeasured } from '../../ports/children.ts';
+import { familyOf, siteOf, type SanitizerCrash } from '../../records/exploration/bugs.ts';
 import { edgeOf } from '../../records/exploration/features.ts';
 import { OUT_OF_MEMORY } from '../../records/exploration/memory.ts';
 import type { CoverageBuild } from '../../records/exploration/options.ts';
@@ -93,7 +93,7 @@ export class BatchExaminer {
   readonly #directory: string;
   readonly #processes: Processes;
   readonly #onRefusal: (why: string) => void;
-  #running: Promise<Unmeasured | null> | null = null;
+  #running: Promise<unknown> | null = null;
 
   /** `onRefusal` learns why the sanitizer build cannot be started. */
   constructor(
@@ -120,6 +120,29 @@ export class BatchExaminer {
       return null;
     } catch (error) {
       return { failed: boundedText(`a crash could not be run again: ${messageOf(error)}`) };
+    } finally {
+      await examiner.close();
+    }
+  }
+
+  /** Runs each file once with the sanitizer build. Call `clear` before the next batch. */
+  sanitize(files: readonly LocalFile[]): Promise<Sanitized | Unmeasured> {
+    return (this.#running = this.#sanitize(files));
+  }
+
+  async #sanitize(files: readonly LocalFile[]): Promise<Sanitized | Unmeasured> {
+    const examiner = new Examiner(this.#build, this.#directory, this.#processes);
+    const crashes = new Map<string, SanitizerCrash>();
+    try {
+      for (const { path } of files) {
+        const examined = await examiner.sanitize(path);
+        if (examined === null) continue;
+        const { diagnosis: examination, signal } = examined;
+        crashes.set(path, { finding: { kind: 'crash', ...(signal && { signal }) }, examination });
+      }
+      return crashes;
+    } catch (error) {
+      return { failed: boundedText(`the sanitizer build cannot be started: ${messageOf(error)}`) };
     } finally {
       await examiner.close();
     }

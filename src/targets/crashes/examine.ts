@@ -14,7 +14,7 @@ import { withFormerVariables } from './former-variables.ts';
 import { memoryReport } from './out-of-memory.ts';
 import { Processes } from './processes.ts';
 import { Symbolizer } from './symbolizer.ts';
-import { Target } from './target.ts';
+import { Target, type Run } from './target.ts';
 
 /** A crash that happens in every second run is missed once in 32 times. */
 const TRIES = 5;
@@ -101,8 +101,8 @@ export class Examiner {
     return target;
   }
 
-  async #crashOf(target: Target, path: string): Promise<Attempt> {
-    let run = await target.run(path);
+  async #crashOf(target: Target, path: string, first?: Run): Promise<Attempt> {
+    let run = first ?? (await target.run(path));
     // ASan gives no stack if the signal arrives while it records that of an allocation.
     for (
       let tries = 1;
@@ -181,6 +181,22 @@ export class Examiner {
     const isFinal = first.examined !== null || first.isInDoubt;
     if (isFinal || isDeepStrictEqual(variables, this.#build.variables)) return first;
     return this.#examineUnder(this.#build.variables, path);
+  }
+
+  /**
+   * Runs the sanitizer build on an input that the coverage build runs well. Null if it does not crash.
+   * Throws if that build cannot run on this host, or after a stop.
+   */
+  async sanitize(path: string): Promise<Examined | null> {
+    this.#variables = this.#build.variables;
+    const target = this.#target('sanitizer');
+    const run = await target.run(path);
+    if (run.fault !== '') throw new Error(run.fault);
+    // A sanitizer needs memory of its own, so only the coverage build decides on the limit.
+    if (run.exceededMemory || (run.ending === 'SIGKILL' && run.report === '')) return null;
+    const crash = await this.#crashOf(target, path, run);
+    if (typeof crash === 'string') return null;
+    return this.#diagnose(await this.#evidenceOf(crash, 'sanitizer', path), 'sanitizer');
   }
 
   async #examineUnder(variables: CoverageBuild['variables'], path: string): Promise<Examination> {

@@ -38,7 +38,7 @@ const variablesOf = ({ program, variables, sanitizers }: Invocation): Record<str
   return Object.fromEntries(Object.entries(shown).filter(([, value]) => value !== ''));
 };
 
-/** A line for a POSIX shell in any directory. The program gets a copy of the file, or reads it. */
+/** A line for a POSIX shell in any directory. The program gets a copy of the file. */
 export const reproducingCommand = (
   build: CoverageBuild,
   inputPath: string,
@@ -46,15 +46,16 @@ export const reproducingCommand = (
   bugType = '',
 ): string => {
   const invocation = invocationOf(build, isOfSanitizerBuild);
-  const { readsFile, inputName } = invocation;
+  const { inputName } = invocation;
   const stored = shellWord(resolve(inputPath));
-  const command = commandLine(invocation, readsFile ? '"$f"' : stored);
+  const command = commandLine(invocation, '"$f"');
   const isLimited = bugType === OUT_OF_MEMORY.type && build.memoryBytes !== undefined;
   const limit = isLimited ? [limitingWords(build, invocation.sanitizers.length > 0)] : [];
   const steps = [
     // The program may open other files by relative paths.
     ...(build.directory === undefined ? [] : [`cd ${shellWord(build.directory)}`]),
-    ...(readsFile ? [`f=$(mktemp -d)/${shellWord(inputName)}`, `cat ${stored} >"$f"`] : []),
+    `f=$(mktemp -d)/${shellWord(inputName)}`,
+    `cat ${stored} >"$f"`,
     [...assignments(variablesOf(invocation)), ...limit, command].join(' '),
   ];
   return `(${steps.join(' && ')})`;

@@ -42,10 +42,12 @@ export const withSanitizerBuild = async (
   const found = await hashFile(located.file, { maxBytes: Number.MAX_SAFE_INTEGER, follow: true });
   if (found.kind !== 'content') return refuse(`${program} ${found.text}`);
   const own = words.length > 0 ? anchoredWords(words) : coverage.argv.slice(1);
+  // The first part has the corpus measured again if an earlier release has kept it without this build.
+  const parts = ['kept inputs', coverage.digest, found.sha256, portableWords(words)];
   const build = {
     ...coverage,
     sanitizerArgv: [absolute(located.file), ...own],
-    digest: hash('sha256', JSON.stringify([coverage.digest, found.sha256, portableWords(words)])),
+    digest: hash('sha256', JSON.stringify(parts)),
   };
   const why = await withScratch((directory) => probe(build, directory));
   return why === '' ? build : refuse(`${program} cannot run (${why})`);

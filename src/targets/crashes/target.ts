@@ -11,6 +11,7 @@ import { availableParallelism } from 'node:os';
 import { workingDirectory } from '../../process/raw-bytes.ts';
 import { removeGradually } from '../../fs/remove-gradually.ts';
 import type { CoverageBuild } from '../../records/exploration/options.ts';
+import { isStartStatus, LOADER_ERROR } from '../../records/exploration/start-failure.ts';
 import { bytesOfText } from '../../words/bytes.ts';
 import {
   clearTargetDirectory,
@@ -40,7 +41,7 @@ const LOG_BYTES_MAX = 256 * 1024;
 const MESSAGES_BYTES_MAX = 64 * 1024;
 const LINE_CHARACTERS_MAX = 2_000;
 
-const NOT_STARTED = /(?<=start\.sh: (?:line )?\d+: )[^]+|error while loading shared libraries.*/;
+const SHELL_ERROR = /(?<=start\.sh: (?:line )?\d+: )[^]+/;
 /** This line ignores log_path, and would follow the program's last words. */
 const SIGNAL_NOTICE = /^\w+Sanitizer:DEADLYSIGNAL\n/gm;
 const SANITIZER_FAILED = [
@@ -188,7 +189,10 @@ export class Target {
     this.#processes.throwIfStopped();
     if (startError !== null) throw startError;
     const messages = shortLines(tail).replaceAll(SIGNAL_NOTICE, '');
-    const [refusal] = ((status === 126 || status === 127) && NOT_STARTED.exec(messages)) || [];
+    const [refusal] =
+      (isStartStatus(status) && SHELL_ERROR.exec(messages)) ||
+      ((isStartStatus(status) || status === 1) && LOADER_ERROR.exec(messages)) ||
+      [];
     if (refusal !== undefined) throw new Error(refusal.trim());
     const logs = `${this.#directory}/logs`;
     const texts = readdirSync(logs).map((name) => headOf(`${logs}/${name}`));

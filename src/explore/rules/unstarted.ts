@@ -1,0 +1,30 @@
+/** Decides whether an executor has started at all. A target may exit with any status. */
+import type { CommandResult } from '../../ports/workers.ts';
+import { boundedText } from '../../records/errors.ts';
+import { STDIN_SHELL } from '../../records/exploration/options.ts';
+import { isStartStatus, LOADER_ERROR } from '../../records/exploration/start-failure.ts';
+
+/** Each backend of SymCC prints this before `main`. */
+const SYMCC_BANNER = 'This is SymCC running with';
+
+const stderrOf = ({ stderrBase64 = '' }: CommandResult): string =>
+  Buffer.from(stderrBase64, 'base64').toString();
+
+/** The shell that redirects standard input reports a failed start only by a status and a message. */
+export const withStartError = (result: CommandResult): CommandResult => {
+  const said = stderrOf(result);
+  if ((result.exitStatus ?? 0) === 0 || !said.startsWith(`${STDIN_SHELL}: `)) return result;
+  const why = said.slice(STDIN_SHELL.length).replace(/^: (?:(?:line )?\d+: )?(?:exec: )?/, '');
+  return { ...result, exitStatus: null, startError: boundedText(why.split('\n')[0] ?? '') };
+};
+
+/**
+ * For an execution that has left no child. `listed` are the statuses that the user has named as
+ * ordinary. The loader's message counts with any status, because a script may hide that.
+ */
+export const isUnstarted = (result: CommandResult, listed: readonly number[]): boolean => {
+  const { exitStatus, timedOut } = result;
+  const said = stderrOf(result);
+  if (exitStatus === null || timedOut || said.includes(SYMCC_BANNER)) return false;
+  return LOADER_ERROR.test(said) || (isStartStatus(exitStatus) && !listed.includes(exitStatus));
+};

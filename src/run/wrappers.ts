@@ -1,0 +1,14 @@
+/** Finds the target in a command such as `timeout 90 ./app {}`. */
+import { basename } from 'node:path';
+import { locateHere } from '../process/locate-program.ts';
+
+/** Programs that take options of their own, and then a program with its arguments. */
+const WRAPPER =
+  /^(?:timeout|env|nice|nohup|setsid|stdbuf|time|ionice|chrt|taskset|numactl|prlimit|setarch|symqemu-.+)$/;
+
+/** A wrapper's name without a program behind it is the target itself, as when coreutils are explored. */
+export const withoutWrappers = (command: readonly string[]): readonly string[] => {
+  if (!WRAPPER.test(basename(command[0] ?? ''))) return command;
+  const at = command.findIndex((word, index) => index > 0 && locateHere(word).file !== null);
+  return at < 0 ? command : withoutWrappers(command.slice(at));
+};
