@@ -5,6 +5,7 @@ import { valuesOf } from '../records/items/values.ts';
 import { escapeRawBytes } from '../words/bytes.ts';
 import { shortened } from '../words/error-text.ts';
 import { replacementOf } from './expansion.ts';
+import { forBaseName } from './base-names.ts';
 import { parseCommand, type Argument } from './template.ts';
 
 export const NAME_CHARACTERS_MAX = 4000;
@@ -46,7 +47,8 @@ export class ItemNames {
   private replace(word: string, usual: string, parameters: Parameters): string {
     const column = parameters.find(({ name }) => name === word);
     if (column !== undefined) return column.value;
-    const values = { path: usual, id: '', out: null, from: [], parameters };
+    const given = { path: usual, id: '', out: null, from: [], parameters };
+    const values = forBaseName(word, given);
     const [text] = word === 'id' || word === 'out' ? [] : (replacementOf(word, values) ?? []);
     const columns = parameters.map(({ name }) => name).join(', ');
     return text ?? this.refuse(`no column is called ${word}; the items have ${columns || 'none'}`);

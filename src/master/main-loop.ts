@@ -3,6 +3,7 @@
  * keeps the workers busy, publishes the work status, steps quiescence and renews the proof.
  */
 import { invariant } from '../records/assert.ts';
+import { timeLimitReason } from './deadline.ts';
 import type { Membership } from './membership.ts';
 import type { Ledger } from '../ledger/ledger.ts';
 import type { MasterLifecycle } from './lifecycle.ts';
@@ -47,6 +48,8 @@ const CALL_TURN_MS_MIN = 5;
  */
 const REVOCATION_CHECK_MS = 2_000;
 const REVOCATION_CHECKS_PER_TTL = 2;
+/** The wait for votes during a stop, which masters of earlier releases never give. */
+const LAST_PROBE_MS = 2_000;
 
 export interface LoopContext {
   readonly membership: Membership;
@@ -79,6 +82,8 @@ export class MainLoop {
   private catchingUp = false;
   /** True once this master has killed its own commands while the others drain. */
   private hasKilledCommands = false;
+  /** Since when root asks whether the job is over, although its time limit is stopping it. */
+  private lastProbeAtMs: number | null = null;
   private revocationsCheckedAtMs = 0;
   private polledAtMs = Number.NEGATIVE_INFINITY;
   private progressAtMs = 0;
@@ -139,7 +144,7 @@ export class MainLoop {
     const { control } = membership;
     const { failure } = lifecycle;
     let proof: QuiescenceProof | null = null;
-    while (proof === null && !this.isDrained()) {
+    while (proof === null && (!this.isDrained() || this.isLastProbeDue)) {
       const view = await this.poll();
       if (view !== null) return { kind: 'changed', view };
       lifecycle.steering.poll(this.context.change?.expectsNews === true);
@@ -352,11 +357,35 @@ export class MainLoop {
   }
 
   private stepQuiescence(): QuiescenceProof | null {
-    const { lifecycle, renewal, change } = this.context;
+    const { membership, lifecycle, renewal, change } = this.context;
     if (lifecycle.state.stage !== 'working' || renewal?.inFlight === true) return null;
+    const isAskedInStop =
+      membership.rank !== 0 &&
+      timeLimitReason(membership.control) !== '' &&
+      stopOf(lifecycle.state) !== null &&
+      !this.work.imports.wasCutShort;
     const isAwaited = stopOf(lifecycle.state) !== null || change?.isPending === true;
-    if (isAwaited && !this.quiescence.prepared) return null;
+    if (this.isLastProbeDue && this.isDrained())
+      this.lastProbeAtMs ??= membership.ports.clock.now();
+    else if (isAwaited && !this.quiescence.prepared && !isAskedInStop) return null;
     return this.quiescence.step();
+  }
+
+  /** Root only: the time limit stops a job that has nothing left, so there is nothing to resume. */
+  private get isLastProbeDue(): boolean {
+    const { membership, lifecycle } = this.context;
+    const { job } = lifecycle;
+    if (membership.rank !== 0 || this.isLastProbeOverdue) return false;
+    if (timeLimitReason(membership.control) === '' || lifecycle.state.stage !== 'working')
+      return false;
+    if (job.isListing || this.work.imports.wasCutShort || job.explorer !== null) return false;
+    const { pending, leased, committing } = this.ledger.counts();
+    return pending + leased + committing === 0;
+  }
+
+  private get isLastProbeOverdue(): boolean {
+    const nowMs = this.context.membership.ports.clock.now();
+    return nowMs - (this.lastProbeAtMs ?? nowMs) > LAST_PROBE_MS;
   }
 
   private renew(): void {
@@ -379,7 +408,7 @@ export class MainLoop {
     const { lifecycle, membership } = this.context;
     lifecycle.dispatch({ kind: 'stop-requested', stopRequest: this.stopRequest() });
     if (stopOf(lifecycle.state) === null) return;
-    this.quiescence.cancel();
+    if (this.lastProbeAtMs === null || this.isLastProbeOverdue) this.quiescence.cancel();
     // While the job drains, an immediate stop of this master kills only its own commands.
     if (!membership.control.now.aborted || this.hasKilledCommands) return;
     this.hasKilledCommands = true;

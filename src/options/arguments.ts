@@ -7,6 +7,7 @@ import type { Command, CommanderError, Option } from 'commander';
 import { requireDependency } from '../process/package-files.ts';
 import { FlockstepError, refuseUsage } from '../records/errors.ts';
 import { FLAGS, type FlagName, type FlagSpec } from './flags.ts';
+import { hintForOption } from './foreign-options.ts';
 import type { JobFlags, JobSpec } from './job-spec.ts';
 import { COMMANDS, type CommandSpec } from './table.ts';
 
@@ -51,8 +52,15 @@ const spellingsOf = (name: FlagName): Option[] => {
 };
 
 /** Converts Commander's message into a one-line usage error. */
-const usageError = (error: CommanderError): FlockstepError => {
-  const message = error.message.replace(/^error: /, '').replaceAll(/\s*\n\s*/g, ' ');
+const usageError = (error: CommanderError, words: readonly string[]): FlockstepError => {
+  const said = error.message.replace(/^error: /, '').replaceAll(/\s*\n\s*/g, ' ');
+  const isUnknown = error.code === 'commander.unknownOption';
+  const typed = words.find(
+    (word) => isUnknown && word.startsWith('-') && said.includes(`'${word}'`),
+  );
+  const command = COMMANDS.find(({ name }) => name === commandNamed(words));
+  const hint = typed === undefined || command === undefined ? null : hintForOption(typed, command);
+  const message = hint === null ? said : `unknown option '${typed}': ${hint}`;
   return new FlockstepError('E_USAGE', message, { cause: error });
 };
 
@@ -113,7 +121,7 @@ export const splitLine = (words: readonly string[], warn?: (text: string) => voi
   } catch (error) {
     if (!(error instanceof commander().CommanderError)) throw error;
     // Commander asks for its help whenever no command is named, also for --version.
-    if (error.code !== 'commander.help') throw usageError(error);
+    if (error.code !== 'commander.help') throw usageError(error, words);
     if (program.opts()['version'] === true) return { kind: 'version' };
   }
   return result ?? { kind: 'help', command: null, isWhole: program.opts()['all'] === true };

@@ -1,4 +1,6 @@
 /** Converts the results of a job into the columns of its report. */
+import { callOf } from '../records/items/python-call.ts';
+import { beginningOf } from '../words/numbers.ts';
 import { itemWord } from '../words/words.ts';
 import type { ItemResult } from '../job/results/item-result.ts';
 import { causeOf } from './causes.ts';
@@ -84,7 +86,16 @@ const outcomeOf = (result: ItemResult): string => {
 const nameOf = ({ name, item }: ItemResult): string => name ?? item.slice(0, 12);
 
 const shortLine = (line: string): string =>
-  line.length > LINE_CHARACTERS ? `${line.slice(0, LINE_CHARACTERS)}…` : line;
+  line.length > LINE_CHARACTERS ? `${beginningOf(line, LINE_CHARACTERS)}…` : line;
+
+/** A Python call's values, and all of its last line but the result or error, are only for its executor. */
+const forPeople = (result: ItemResult): ItemResult => {
+  if (callOf(result) === null) return result;
+  const fields = (result.fields ?? []).filter(({ name }) => /^result(?:$|\.)/.test(name));
+  const error = result.fields?.find(({ name }) => name === 'error')?.text;
+  const lastLine = result.status === 'failed' ? (error ?? result.lastLine) : '';
+  return { ...result, parameters: [], fields, lastLine };
+};
 
 const OTHERS = 'other causes';
 
@@ -248,7 +259,8 @@ export const packedReport = (facts: JobFacts): Packed<ReportData> => {
   const letters = Buffer.alloc(count);
   const words: Record<number, string> = {};
   const named = new NamedColumns();
-  for (const result of results) {
+  for (const stored of results) {
+    const result = forPeople(stored);
     const index = names.length;
     names.push(nameOf(result));
     letters.write(LETTERS[result.status], index);

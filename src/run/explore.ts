@@ -47,6 +47,7 @@ const checkFlags = ({ values, given }: Parsed, settings: Settings, engine: strin
   if (settings.values !== null) usage('exploration needs files: give the seeds with --input');
   if (settings.master.command.includes(AFL_INPUT))
     usage(`write {} for the input, not ${AFL_INPUT}`);
+  if (given.has('workdir')) usage('--workdir does not work in an exploration');
   if (values.prune === true && engine !== 'symcc') usage('--prune needs --engine symcc');
   if (given.has('hang-timeout') && values.coverage === undefined)
     usage('--hang-timeout needs --coverage');

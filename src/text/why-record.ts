@@ -78,10 +78,11 @@ const figuresOf = ({ items: counts, readMs }: Why): string[] => {
 export const whyText = (record: Why): string => {
   const [main, ...others] = record.causes;
   const figures = figuresOf(record);
+  const label = record.exitCode === 0 ? 'Hint' : 'To do';
   return (
     [
       main?.text ?? '',
-      ...(main === undefined || main.remedy === '' ? [] : [`To do: ${main.remedy}`]),
+      ...(main === undefined || main.remedy === '' ? [] : [`${label}: ${main.remedy}`]),
       ...others.flatMap(({ text, remedy }) => ['', `Also: ${text} ${remedy}`.trimEnd()]),
       ...(figures.length === 0 ? [] : ['', `${figures.join('; ')}.`]),
       '',

@@ -1,6 +1,7 @@
 /** Measures and fits text in terminal columns, for any script. */
 // Version 7 creates an Intl.Segmenter as it loads, which slows every start.
 import stringWidth from 'string-width';
+import { beginningOf, shortNumber } from './numbers.ts';
 
 /** A column never shrinks below this width, even if the line then does not fit. */
 const WIDTH_MIN = 8;
@@ -13,11 +14,14 @@ export const widthOf = (text: string): number =>
 export const fit = (text: string, width: number): string => {
   if (width < 1) return '';
   if (widthOf(text) <= width) return text + ' '.repeat(width - widthOf(text));
+  const number = shortNumber(text, width);
+  if (number !== null) return number.padEnd(width);
   let kept = '';
   for (const character of text) {
     if (widthOf(kept + character) > width - 1) break;
     kept += character;
   }
+  kept = beginningOf(text, kept.length);
   return `${kept}…${' '.repeat(width - 1 - widthOf(kept))}`;
 };
 

@@ -110,6 +110,8 @@ export class InputImport {
   private firstPauseMs: number | null = null;
   /** True once the initial content of a watched directory is known. */
   hasWatched = false;
+  /** True if `end` came while a scan, also one that watches, could still have found inputs. */
+  wasCutShort = false;
   /** The number of items, and since when none of them has been open. */
   private quiet = { items: -1, sinceMs: 0 };
 
@@ -171,6 +173,7 @@ export class InputImport {
 
   /** Stops scanning, because the job has ended or is stopping. */
   end(): void {
+    this.wasCutShort ||= this.state.scans > 0 || this.awaitsOthers;
     this.step({ kind: 'end' });
     this.ending.abort();
     this.reportCounts();

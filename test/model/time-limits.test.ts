@@ -50,7 +50,8 @@ test('P-169: an item that outlasts whole allocations gets TERM in time, then fai
     const first = await run(120_000);
     assert.deepEqual([first.exitCode, first.summary?.failed], [75, 0]);
     assert.match(first.error?.message ?? '', /the test says so/);
-    const { summary } = await run(120_000);
+    const { summary, exitCode } = await run(120_000);
+    assert.equal(exitCode, 1, 'nothing is left to resume');
     assert.equal(summary?.failed, 1);
     assert.match(
       summary.failedItems[0]?.reason ?? '',
@@ -60,3 +61,19 @@ test('P-169: an item that outlasts whole allocations gets TERM in time, then fai
     assert.equal((await run(10, { retryFailed: true })).exitCode, 0);
     assert.deepEqual(attempts, ['1', '2', '3']);
   }));
+
+test('masters whose time ends together with their last items end the job', async () => {
+  for (const seed of [1, 2])
+    await simulate({ seed, clients: 3 }, async (world) => {
+      putInputs(world, 3);
+      const masters = startMasters(world, 3, {
+        workers: 1,
+        command: () => ({ durationMs: 2 * maxTime.ms }),
+        options: { ...PLAIN, maxTime, maxInterruptions: 1 },
+      });
+      const outcomes = await Promise.all(masters.map(async ({ exit }) => outcomeOf(await exit)));
+      const last = outcomes.filter(({ othersGoOn }) => othersGoOn !== true);
+      assert.ok(last.length > 1);
+      for (const { exitCode, error } of last) assert.deepEqual([exitCode, error], [1, null]);
+    });
+});

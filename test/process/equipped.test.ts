@@ -102,6 +102,26 @@ test('commands that run at once have other devices, and a master waits until the
   await waitUntil(() => second.ready.size === 2, 'devices that were given back');
 });
 
+test('masters share devices by fractions, and a command goes to the device that runs the fewest', async (context) => {
+  const site = new Site(context);
+  const all = devicesIn({ CUDA_VISIBLE_DEVICES: '4,5' }, { listing: () => '', isAmd: false });
+  assert.ok(all !== null);
+  const first = await start(site, { size: 3, devices: { perItem: 0.5, all } });
+  const second = await start(site, { size: 2, devices: { perItem: 0.5, all } });
+  const whole = await start(site, { devices: { perItem: 1, all } });
+  const say = 'echo "$CUDA_VISIBLE_DEVICES"';
+  await waitUntil(() => first.ready.size === 3 && second.ready.size === 1, 'four workers');
+  // Workers 1 and 3 have reserved the same device.
+  first.ready.delete(2);
+  const go = join(site.place, 'go');
+  const held = first.run(`${say}; until [ -e '${go}' ]; do sleep 0.05; done`);
+  await waitUntil(() => first.ready.size === 1, 'the first command');
+  assert.deepEqual([await first.run(say), await second.run(say)], ['5', '5']);
+  writeFileSync(go, '');
+  assert.equal(await held, '4');
+  assert.equal(whole.ready.size, 0);
+});
+
 test('each execution has a fresh scratch directory, which is gone afterwards', async (context) => {
   const site = new Site(context);
   const { run, pool } = await start(site, { command: ['sh', '{scratch}'] });

@@ -119,6 +119,44 @@ test('each command has as many devices to itself as its row says', async (t) => 
   assert.deepEqual(counts, { a: 2, b: 1, c: 0, d: 3, e: 0, f: 1, g: 2 });
 });
 
+const twoDevices = (): string[] => [1, 2].map(() => `GPU-${randomUUID()}`);
+
+test('with half a device each, four commands run at once on two devices, two on each', async (t) => {
+  const { start, log, allow } = job(
+    t,
+    [1, 2, 3, 4, 5].map((number) => `held${number},`),
+  );
+  const devices = twoDevices().toSorted();
+  const run = start(['run', '--gpus-per-item', '0.5'], { CUDA_VISIBLE_DEVICES: devices.join() });
+  await waitUntil(() => log().length >= 4, 'four commands');
+  const used = log().map(([, , , device = '']) => device);
+  allow();
+  assert.equal(reportIn(await run.ended).published, 5);
+  assert.deepEqual(
+    used.toSorted(),
+    devices.flatMap((device) => [device, device]),
+  );
+  assert.equal(log()[4]?.[0], '-', 'the fifth has waited');
+});
+
+test('rows with fractions share a device, and never overbook one', async (t) => {
+  const needs: Record<string, number> = { a: 0.5, b: 0.5, c: 1, d: 0.25, e: 0.75, f: 0.5, g: 2 };
+  const { call, log } = job(t, Object.entries(needs).map(String));
+  const words = ['run', '--workers', '4', '--gpus-per-item', '{size}'];
+  const ended = await call(words, { CUDA_VISIBLE_DEVICES: twoDevices().join() });
+  assert.equal(ended.status, 0, ended.stderr);
+  const held = new Map<string, string[]>();
+  for (const [sign, name = '', , list = ''] of log()) {
+    held.set(name, sign === '+' ? list.split(',') : []);
+    if (sign === '+') assert.equal(list.split(',').length, Math.ceil(needs[name] ?? 0));
+    for (const device of held.get(name) ?? []) {
+      const sharers = [...held].filter(([, own]) => own.includes(device));
+      assert.ok(sharers.reduce((sum, [each]) => sum + Math.min(1, needs[each] ?? 0), 0) <= 1);
+    }
+  }
+  assert.equal(held.size, 7);
+});
+
 test('a bad cell or column is refused before any command, with file, line and cause', async (t) => {
   const { call, log, cwd } = job(t, ['a,1', 'b,2.5']);
   const ends = await Promise.all([

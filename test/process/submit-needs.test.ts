@@ -64,6 +64,12 @@ test('the largest need of each kind is asked for, among the items that still hav
     '--cpus-per-task=2 --mem=8448M',
     'the last value',
   );
+  assert.equal(await asked('--gpus-per-item 0.5'), '--gres=gpu:1 --mem=0');
+  assert.equal(
+    await asked('--gpus 2 --gpus-per-item 0.4 --memory-per-item 1G'),
+    '--cpus-per-task=4 --gres=gpu:2 --mem=4352M',
+    'two commands on each device',
+  );
   run('head -2 rows.csv >done.csv');
   await call('flockstep run --table done.csv -- echo {name}');
   assert.equal(await asked('--cpus 1 --cpus-per-item {cpus}'), '--cpus-per-task=1');

@@ -67,7 +67,9 @@ test('a job at three sizes, its keys, its end and the next run', { skip }, async
   const [small, middle, large] = terminals as [Terminal, Terminal, Terminal];
   small.keys('?');
   assert.match(await small.until(/any key: back/), /slowest item\n/, 'also the last column');
-  small.keys('x', 'Down');
+  small.keys('x', 'Enter');
+  await small.until(/^output of /m);
+  small.keys('q');
   await small.until(/^> /m);
   small.keys('Down', 'Enter');
   assert.match(await small.until(/^--- exit 3/m), /^output of evil/);

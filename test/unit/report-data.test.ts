@@ -323,3 +323,20 @@ test('columns that are longer than a compressed block arrive whole', () => {
     assert.deepEqual([items.names, items.cause], [names, names.map(() => 0)]);
   }
 });
+
+test('a Python call shows its result or its error, and nothing that only its executor reads', () => {
+  const parameters = [{ name: 'python-function', value: 'f'.repeat(32) }];
+  const call = (status: 'done' | 'failed', said: Record<string, string>): ItemResult => {
+    const all = { ...said, pickle: 'gAWV' };
+    const fields = Object.entries(all).map(([name, text]) => ({ name, text, json: `"${text}"` }));
+    return result(status, { status, parameters, fields, lastLine: JSON.stringify(all) });
+  };
+  const data = reportData(
+    facts([call('done', { 'result.x': '1' }), call('failed', { error: 'KeyError: 2' })]),
+  );
+  assert.deepEqual(
+    data.parameters.map(({ name }) => name),
+    ['result.x'],
+  );
+  assert.deepEqual(data.lines, ['', 'KeyError: 2']);
+});

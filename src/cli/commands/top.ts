@@ -136,9 +136,17 @@ class Top {
     else if (key === 'up') this.chosen = entries[Math.max(0, at - 1)]?.key ?? '';
     else if (key === 'down') this.chosen = entries[Math.min(entries.length - 1, at + 1)]?.key ?? '';
     else if (key === 'escape') this.chosen = '';
-    else if (key === 'enter' && entries[at] !== undefined) this.show(entries[at]);
+    else if (key === 'enter') this.showChosen(entries[Math.max(0, at)]);
     else if (key === 'p') this.steer(status.paused === true ? 'resume' : 'pause');
     else if (key === 'c') this.askToCancel(entries[at]);
+  }
+
+  private showChosen(entry: Entry | undefined): void {
+    if (entry === undefined) this.notice = 'nothing to show: no host runs, and no item has failed';
+    else {
+      this.chosen = entry.key;
+      this.show(entry);
+    }
   }
 
   /** The item is fixed now, because a host's slowest item may change before the answer. */

@@ -122,10 +122,13 @@ const subjectsOf = (command: CommandSpec): string[] => {
   return [...new Set(parts.flatMap(({ subject }) => subject ?? []))];
 };
 
+/** `:::` is no flag, so only the text about placeholders explains it. */
+const TOPIC_OF_GROUP: Readonly<Record<string, string>> = { parameters: 'placeholders' };
+
 const subjectHelp = (command: CommandSpec, wanted: string, width: number): string =>
   [
     ...(command.topics ?? [])
-      .filter(({ subject }) => subject === wanted)
+      .filter(({ subject }) => subject === (TOPIC_OF_GROUP[wanted] ?? wanted))
       .flatMap(({ paragraphs }) => paragraphs)
       .flatMap((paragraph) => [...wrap(paragraph, width), '']),
     ...groupsOf(visibleFlags(command))

@@ -2,6 +2,7 @@
  * The searchable, sortable table of items. Only the visible rows are in the DOM, because a job may
  * have far more items than a browser renders quickly.
  */
+import { shortNumber } from '../../words/numbers.ts';
 import { printable, shellWords, sizeText } from '../../words/words.ts';
 import type { ReportData } from '../data.ts';
 import { countText } from '../headline.ts';
@@ -12,6 +13,8 @@ import { momentText, timeText } from '../time.ts';
 const ROW_PX = 28;
 /** Extra rows rendered above and below the visible ones. */
 const OVERSCAN_ROWS = 10;
+/** What fits into the narrowest column of values (page.css). */
+const NUMBER_CHARACTERS = 11;
 const ROWS_PRINTED = 200;
 /** Delay between showing the page and building the search index. */
 const PREPARE_MS = 200;
@@ -58,12 +61,12 @@ const columnsOf = (data: ReportData): Column[] => {
   ] as const;
   return [
     column('item', 'names', 'name', (item) => items.names[item] ?? ''),
+    column('status', 'status', 'status', (item) => STATUS[items.status[item] ?? ''] ?? ''),
     ...data.parameters.map(({ name, values, value }, parameter) =>
       column(name, { parameter }, 'value minor', (item) =>
         known(value, item, (place) => values[place] ?? ''),
       ),
     ),
-    column('status', 'status', 'status', (item) => STATUS[items.status[item] ?? ''] ?? ''),
     column('exit', 'outcome', 'exit minor', (item) =>
       known(items.outcome, item, (place) => outcomes[place] ?? ''),
     ),
@@ -85,6 +88,10 @@ const columnsOf = (data: ReportData): Column[] => {
       ),
   ];
 };
+
+/** The browser would cut the exponent of a long number. The details show all digits. */
+const cellOf = (text: string, className: string): string =>
+  (className === 'name' ? null : shortNumber(text, NUMBER_CHARACTERS)) ?? text;
 
 export class ItemTable {
   readonly element: HTMLElement;
@@ -299,7 +306,9 @@ export class ItemTable {
         'aria-rowindex': place + 2,
         class: STATUS[this.data.items.status[item] ?? ''] ?? '',
       },
-      ...this.columns.map(({ className, text }) => el('td', { class: className }, text(item))),
+      ...this.columns.map(({ className, text }) =>
+        el('td', { class: className }, cellOf(text(item), className)),
+      ),
     );
     row.dataset['place'] = String(place);
     return row;

@@ -8,6 +8,7 @@
  */
 import { readFileSync } from 'node:fs';
 import { delimiter } from 'node:path';
+import { join } from 'node:path';
 import { FlockstepError } from '../../records/errors.ts';
 import type { Assignment } from '../../ports/workers.ts';
 import {
@@ -91,7 +92,9 @@ export const checkCommand = (source: CommandSource, path?: string | null): void 
   const missing = isSought
     ? locateProgram(program, path ?? exactEnvironment()['PATH']).refusal
     : null;
-  const why = refusal || missing || whyAlwaysTooLong(source);
+  const isOfWorkdir = source.workdir !== undefined && /^[^/]+\//.test(program);
+  const hint = isOfWorkdir ? `; for one in --workdir, write ${join(source.workdir, program)}` : '';
+  const why = refusal || (missing && missing + hint) || whyAlwaysTooLong(source);
   if (why !== '') throw new FlockstepError('E_COMMAND', `command: ${escapeRawBytes(why)}`);
 };
 

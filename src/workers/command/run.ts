@@ -56,6 +56,8 @@ const WARNING_BITS = WARNINGS.reduce((bits, signal) => bits | signalBit(signal),
 export interface RunOptions {
   readonly starter: Starter;
   readonly request: StartRequest;
+  /** The PATH of all commands, for the message about one that fails to start. */
+  readonly searchPath?: string | undefined;
   /** Only this command has the mark in its environment. */
   readonly mark: string;
   /** 0 means no timeout. */
@@ -136,9 +138,10 @@ export class CommandRun {
   }
 
   private start(): void {
-    this.options.starter.start(this.options.request, {
+    const { starter, request, searchPath } = this.options;
+    starter.start(request, {
       started: (pid) => this.started(pid),
-      failed: (error) => this.failToStart(whyNotStarted(this.options.request, error)),
+      failed: (error) => this.failToStart(whyNotStarted(request.argv[0] ?? '', searchPath, error)),
       ended: (exitStatus, signal, mayBeLeft, usage) => {
         this.usage = mayBeLeft ? null : (usage ?? null);
         this.leaderEnded(exitStatus, signal, mayBeLeft);

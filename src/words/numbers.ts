@@ -1,0 +1,28 @@
+/** Shortens numbers, whose magnitude a plain cut would change: 5.66e-13 is not 5.66…. */
+const NUMBER = /^([-+]?)(?=\.?\d)(\d*)\.?(\d*)(?:e([-+]?\d{1,4}))?$/i;
+const WITH_EXPONENT = /(?<![\w.])[-+]?\d+\.?\d*e[-+]?\d+(?!\w)/gi;
+
+/** At most `width` characters, with an exponent if need be. Null if `text` is no number. */
+export const shortNumber = (text: string, width: number): string | null => {
+  const [number, sign = '', whole = '', fraction = '', power] = NUMBER.exec(text) ?? [];
+  if (number === undefined) return null;
+  if (text.length <= width) return text;
+  const kept = text.slice(0, width - 1);
+  const digits = whole + fraction;
+  const first = digits.search(/[1-9]/);
+  const showsMagnitude = power === undefined && /\.\d/.test(kept) && /[1-9]\.?\d/.test(kept);
+  if (showsMagnitude || first < 0) return `${kept}…`;
+  const exponent = `e${whole.length - first - 1 + Number(power ?? 0)}`;
+  const mantissa = `${sign}${digits[first]}.${digits.slice(first + 1)}`.replace(/\.?0*$/, '');
+  const room = width - exponent.length;
+  if (mantissa.length <= room) return mantissa + exponent;
+  const cut = mantissa.slice(0, Math.max(0, room - 1)).replace(/\.$/, '');
+  return /\d/.test(cut) ? `${cut}…${exponent}` : '…';
+};
+
+/** The first `length` characters of `text`, without a number that would lose its exponent. */
+export const beginningOf = (text: string, length: number): string => {
+  for (const { index, 0: number } of text.slice(0, 2 * length + 64).matchAll(WITH_EXPONENT))
+    if (index < length && length < index + number.length) return text.slice(0, index);
+  return text.slice(0, length);
+};
