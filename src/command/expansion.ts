@@ -275,7 +275,8 @@ export const withAbsolutePaths = (values: CommandValues, namesFile: NamesFile): 
   const parameters = values.parameters?.map((each) =>
     each.origin === undefined ? { ...each, value: absolute(each.value) } : each,
   );
-  return { ...values, path: absolute(values.path), ...(parameters && { parameters }) };
+  const paths = { path: absolute(values.path), original: absolute(values.original ?? values.path) };
+  return { ...values, ...paths, ...(parameters && { parameters }) };
 };
 
 export const textOf = (parts: Argument, values: CommandValues): string =>

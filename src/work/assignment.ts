@@ -36,7 +36,7 @@ export const assignmentBuilder = (
     const scratch = pool.scratch?.() ?? null;
     const values = {
       path: copy ?? path,
-      original: path,
+      ...(copy !== undefined && { original: path }),
       out: workload.outOf(lease, out),
       scratch,
       shared,
