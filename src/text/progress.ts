@@ -188,7 +188,7 @@ const isDetail = (event: MasterEvent): boolean =>
   event.kind === 'renewals' ||
   event.kind === 'quiescent' ||
   (event.kind === 'qualified' && !event.verified) ||
-  (event.kind === 'joined' && event.size === 1 && !event.resumed);
+  (event.kind === 'joined' && event.size === 1);
 
 export class Progress {
   readonly #options: ProgressOptions;

@@ -17,6 +17,7 @@ import { FairShare } from './fair-share.ts';
 import { Admission } from './admission.ts';
 import { Interruptions } from './interruptions.ts';
 import { LeaseQueue } from './lease-queue.ts';
+import { pipeNotice } from './pipe-notice.ts';
 import { Prefetch } from './prefetch.ts';
 import { AttemptOutcome } from './attempt-outcome.ts';
 import { InputImport } from './input-import.ts';
@@ -63,6 +64,7 @@ export class Work {
     endAttempt: (running, result, judged) => this.endAttempt(running, result, judged),
   };
   private readonly assignmentOf: AssignmentBuilder;
+  private readonly warnOfPipe: ReturnType<typeof pipeNotice>;
   readonly slots: Slots;
   private readonly running = new Map<string, Running>();
   private readonly queue: LeaseQueue;
@@ -108,6 +110,7 @@ export class Work {
     this.admission = needs === null ? null : new Admission(context, needs);
     context.ledger.claims.limits = this.admission;
     this.assignmentOf = assignmentBuilder(context, this.admission);
+    this.warnOfPipe = pipeNotice(context.warn);
     this.interruptions = new Interruptions(context);
     this.versions = context.versions && new VersionRecorder(context, context.versions);
     const masters = (): number => context.ledger.owners.masters;
@@ -627,9 +630,10 @@ export class Work {
       this.counters.attempts += 1;
       this.counters.busyMs += Math.round(result.durationMs);
       this.prefetch.noteResult(result.durationMs);
-      if (failureOf(result, this.context.options, this.draining) === null)
+      if (failureOf(result, this.context.options, this.draining) === null) {
         this.backlog.noteSuccess();
-      else this.backlog.noteFailure(result.durationMs, this.outcome.isLastAttempt(lease, result));
+        this.warnOfPipe(assignment, result);
+      } else this.backlog.noteFailure(result.durationMs, this.outcome.isLastAttempt(lease, result));
     }
     const mayWait = this.hasSteadyQueue && result.exitStatus === 0;
     const looked = hasRun ? versionsAtEnd?.(mayWait) : undefined;
