@@ -9,6 +9,9 @@
  *
  * No path of this host enters a record, unless the user named an input by that path.
  */
+import { constants, copyFile } from 'node:fs/promises';
+import { errnoOf, storeError } from '../records/errors.ts';
+import { bytesOfText } from '../words/bytes.ts';
 import { ResultStore, type ResultStoreOptions } from '../commit/result-store.ts';
 import { ITEM_BYTES_MAX_DEFAULT, OUTPUT_FILES_MAX_DEFAULT } from '../records/limits.ts';
 import type { CorpusPort } from '../ports/corpus.ts';
@@ -178,6 +181,17 @@ export class RealCorpus extends ResultStore implements CorpusPort {
     const laidOut = await this.step.layOut(item, results, isOver);
     if ('files' in laidOut) this.noteStaged(item, token, laidOut.files);
     return laidOut;
+  }
+
+  async copyToStage({ item, token }: Pick<Lease, 'item' | 'token'>, path: string): Promise<string> {
+    const copy = this.inputDirectory(item, token);
+    await copyFile(bytesOfText(path), bytesOfText(copy), constants.COPYFILE_FICLONE).catch(
+      (error: unknown) => {
+        // The command then fails, and runs again if its stage was removed.
+        if (errnoOf(error) !== 'ENOENT') throw storeError('copy an input to', copy, error);
+      },
+    );
+    return copy;
   }
 
   hasChanged(opened: OpenedContent): Promise<boolean> {

@@ -36,7 +36,7 @@ import { Exploration } from '../work/exploration.ts';
 import { MapCalls } from '../work/map-calls.ts';
 import { contentTimeoutMs } from '../work/pending-contents.ts';
 import { Work } from '../work/work.ts';
-import { FEEDBACK, plainWorkload, type Workload } from '../work/workload.ts';
+import { feedbackWorkload, plainWorkload, type Workload } from '../work/workload.ts';
 import { usesOut } from '../command/expansion.ts';
 import { locksOfKind } from '../ports/locks.ts';
 
@@ -269,7 +269,8 @@ export class JobWork {
     const { options } = start;
     const explorer = this.explorerOf(ledger, corpus);
     const hasStages = usesOut(options) || corpus.isStep?.() === true;
-    if (explorer === null) return options.feedback ? FEEDBACK : plainWorkload(hasStages);
+    if (explorer === null)
+      return options.feedback ? feedbackWorkload(corpus) : plainWorkload(hasStages);
     this.explorer = explorer;
     this.hybrid = hybridOf({ ...this.context, explorer, corpus, work: () => this.work });
     return new Exploration({ options, ledger, hasValidProof, explorer, hybrid: this.hybrid });

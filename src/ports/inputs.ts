@@ -240,6 +240,11 @@ export interface InputPort {
     attempt: { readonly item: string; readonly token: number; readonly from?: EarlierResults },
     isOver: () => boolean,
   ): Promise<LaidOut>;
+  /** Copies a stored file into the attempt's stage, and returns the path of the copy. */
+  copyToStage?(
+    attempt: { readonly item: string; readonly token: number },
+    path: string,
+  ): Promise<string>;
   /** True if the items have `from`, so that each attempt needs a stage. */
   isStep?(): boolean;
   /**

@@ -5,6 +5,7 @@
 import type { Lease } from '../ledger/ledger.ts';
 import type { NewItem } from '../ledger/rules/requests.ts';
 import type { CopiedInput } from '../ports/children.ts';
+import type { InputPort } from '../ports/inputs.ts';
 import type { OutputFile } from '../ports/results.ts';
 import type { Assignment, CommandResult } from '../ports/workers.ts';
 import type { VersionsAtEnd } from './attempt-versions.ts';
@@ -88,3 +89,14 @@ export const FEEDBACK: Workload = {
       .filter(({ link }) => link !== true)
       .map(({ sha256, name, bytes }) => ({ item: sha256, name, bytes, parent, adopted: true })),
 };
+
+/** An adopted item is the stored result of another one, which its command must not change. */
+export const feedbackWorkload = (corpus: Pick<InputPort, 'copyToStage'>): Workload => ({
+  ...FEEDBACK,
+  ...(corpus.copyToStage && {
+    copyInput: async (lease, path) => {
+      const copy = lease.adopted === true ? await corpus.copyToStage?.(lease, path) : undefined;
+      return copy === undefined ? {} : { copy };
+    },
+  }),
+});

@@ -420,6 +420,13 @@ test('a program that rewrites its input changes neither a seed nor a stored file
   assert.doesNotMatch(lost.stderr, /--rerun/);
 });
 
+test('run --feedback: a command that rewrites its input changes no stored result', async (t) => {
+  const job = prepare(t, 'cat "$1" >>marks; echo A >"$2/a"; grep -q seed "$1" || echo x >"$1"');
+  await job.call(0, 'run --feedback --input in --output out -- ./executor {} {out}');
+  assert.deepEqual(job.executions(), ['seedA']);
+  await job.call(0, 'verify out --contents');
+});
+
 /** Logs each input. It crashes on one that the coverage build runs well, until it is fixed. */
 const SANITIZER = `#!/bin/sh
 text=$(cat "$1"); printf changed >"$1"; [ -z "$text" ] || echo "$text" >>"$LOG"

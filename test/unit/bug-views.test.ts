@@ -41,6 +41,7 @@ test('the lines of a campaign give bugs, then crashes, and what the limits have 
 });
 
 test('crashes that an earlier release has not grouped are not called 0 bugs', () => {
+  assert.match(campaignLines({ ...GROUPED, bugs: 4, places: 1 })[2] ?? '', /4 bugs at 1 place,/);
   assert.deepEqual(campaignLines(RELEASED).slice(2), ['found  51 crashes, 1 hang']);
   assert.equal(campaignBrief(RELEASED), '9 edges, 51 crashes, 1 hang');
   assert.equal(valueOf(metricsOf(RELEASED), 'flockstep_bugs', { state: 'open' }), undefined);
