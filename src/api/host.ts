@@ -85,6 +85,7 @@ import { checkedValues, tablesOf } from './values.ts';
 import { refusePurged } from '../job/store/purge.ts';
 import { ContentIndex } from '../job/store/content-index.ts';
 import type { Result } from '../records/result.ts';
+import { besideScripts } from '../workers/command/neighbours.ts';
 import { companionsOf } from '../steps/shared/files.ts';
 import { forgetRenewedNames, renewInputDirectory } from '../fs/name-cache.ts';
 
@@ -335,11 +336,21 @@ const versionPorts = (
   let markSetUp = (): void => undefined;
   const setUp = new Promise<void>((resolve) => (markSetUp = resolve));
   const companions = Object.values(options.shared ?? {}).flatMap(companionsOf);
-  const port = realVersions(() => programFiles(options.command, changed), {
+  const findPrograms = (): Promise<Map<string, string>> =>
+    programFiles(options.command, changed, options.workdir);
+  const found = realVersions(findPrograms, {
     constants: setupAsProgram(setup),
-    fileWords: (isPath) => fileWordsOf(options, { ...exactEnvironment() }, isPath, companions),
+    fileWords: (isPath) =>
+      fileWordsOf(
+        options,
+        { environment: { ...exactEnvironment() }, here: process.cwd() },
+        isPath,
+        companions,
+      ),
     warn: (text) => log.warn({ overridesQuiet: true }, text),
   });
+  const named = [...Object.values(options.shared ?? {}), ...companions, ...process.argv];
+  const port = { ...found, besideScripts: async () => besideScripts(await findPrograms(), named) };
   return {
     versions: setup === undefined ? port : { ...port, setUp },
     programs: () => presentPrograms(port),

@@ -21,7 +21,7 @@ import { catalogInMemory } from '../ports/sources.ts';
 import type { CommandValues } from '../command/expansion.ts';
 import type { ShardState } from '../ledger/rules/ledger.ts';
 import { contentOf, type NewItem } from '../ledger/rules/requests.ts';
-import { changesIn, countsOf, type Change } from '../ledger/rules/summary.ts';
+import { changesIn, doubtsIn, countsOf, type Change } from '../ledger/rules/summary.ts';
 import type { ItemState, LedgerCounts } from '../records/items/item.ts';
 import type { Job } from '../records/record-kinds.ts';
 import { roundRequest } from '../ledger/rules/rounds.ts';
@@ -44,7 +44,8 @@ import { CorrectedInputs } from '../ledger/selection/corrected-inputs.ts';
 import type { MasterOptions } from '../master/options.ts';
 import { previewRound } from '../ledger/selection/rounds.ts';
 import { readVerdicts } from '../ledger/selection/verdicts.ts';
-import { namedFileNow } from '../inputs/named-files.ts';
+import { PathComparison } from '../inputs/path-states.ts';
+import type { Doubts } from '../records/items/doubts.ts';
 import { checkContinued, lastSelection } from '../ledger/selection/selections.ts';
 import { readSources } from '../ledger/selection/source-catalog.ts';
 import { checkCommand } from '../workers/command/check.ts';
@@ -55,7 +56,7 @@ import { withLost } from '../ledger/rules/finished.ts';
 import { finishedItems, lostText } from '../ledger/selection/lost-items.ts';
 import { realStore } from '../job/store/store-port.ts';
 import { RunReasons } from './preview-reasons.ts';
-import { declarationsOf } from '../command/declared-paths.ts';
+import { declaredByAttempts, declarationsOf } from '../command/declared-paths.ts';
 
 export interface Names {
   count: number;
@@ -76,6 +77,9 @@ export interface RunPreview extends Preview {
     readonly done: Names;
     readonly failed: Names;
     readonly changes: readonly Change[];
+    readonly doubts: Doubts;
+    /** The first paths of the finished items. */
+    readonly compared: readonly string[];
     /** Names the lost results that the run would not remake. */
     readonly lost: string | null;
     /** The run would select exactly the items that the last one has selected. */
@@ -228,10 +232,15 @@ const previewInJob = async (
   if (last !== null) checkContinued(last);
   const selection = last?.selection ?? next;
   const { command, rerun = null, retryFailed = false, feedback } = options;
-  const programs = [...(await programsOf(command)), ...setupAsProgram(setup)];
+  const programs = [...(await programsOf(command, options.workdir)), ...setupAsProgram(setup)];
   const request = roundRequest(commandIdentity(options), programs, rerun, declarationsOf(options));
   const round = await previewRound(ports, epoch, request);
-  const verdicts = await readVerdicts(ports, states, { ...round, namedFile: namedFileNow });
+  const comparison = new PathComparison();
+  const verdicts = await readVerdicts(ports, states, {
+    ...round,
+    differing: comparison.differing,
+    declared: declaredByAttempts(round.rounds),
+  });
   const losses = await realStore(ports, inputs.output).findLosses(epoch, finishedItems(states));
   const rule = {
     outdated: round.outdated,
@@ -268,6 +277,8 @@ const previewInJob = async (
       done,
       failed,
       changes: changesIn(states, round, verdicts),
+      doubts: doubtsIn(states, verdicts),
+      compared: [...comparison.names],
       lost: lostText(ports, states, losses),
       view,
       request: end.position,

@@ -1,29 +1,17 @@
 /**
- * Finds the regular file that a text names, relative to the working directory.
+ * Finds out whether a word names anything, relative to the working directory.
  *
  * Most values and words name no file, and a stat for each would be a request to the server. So while
  * the working directory stays unchanged, one listing of it rules those out.
  */
-import type { BigIntStats } from 'node:fs';
 import { readdir } from 'node:fs/promises';
-import {
-  cachedInputStatus,
-  freshInputStatus,
-  stampOf,
-  touchedNs,
-  versionKey,
-} from '../fs/file-stamp.ts';
+import { cachedInputStatus, freshInputStatus, touchedNs, versionKey } from '../fs/file-stamp.ts';
 import { Batcher } from '../ports/queues.ts';
-import type { NamedFile } from '../records/items/item.ts';
-import { HOST_PATH_BYTES_MAX } from '../records/limits.ts';
 import { bytesOfText } from '../words/bytes.ts';
 import { FileClocks } from './files/file-clocks.ts';
 
 /** A listing is made once it would have saved this many lookups, and one more for each KiB of it. */
 const LOOKUPS_PER_LISTING = 16;
-
-export const namedFileOf = (name: string, status: BigIntStats | null): NamedFile | null =>
-  status?.isFile() === true ? { name, ...stampOf(status) } : null;
 
 export class FileFinder {
   private readonly clocks = new FileClocks();
@@ -41,21 +29,16 @@ export class FileFinder {
     this.checked = null;
   }
 
-  /**
-   * Undefined if the value is ruled out without a lookup. A command that has opened a file has
-   * refreshed what this host caches of it.
-   */
-  async find(value: string): Promise<NamedFile | null | undefined> {
-    const path = bytesOfText(value);
-    if (path.length === 0 || path.length > HOST_PATH_BYTES_MAX) return undefined;
+  async exists(word: string): Promise<boolean> {
+    const path = bytesOfText(word);
     const [first = ''] = path.toString('latin1').split('/', 1);
     if (!['', '.', '..'].includes(first) && this.misses >= LOOKUPS_PER_LISTING) {
       await (this.checked ??= this.checks.add(''));
-      if (this.names?.has(first) === false) return undefined;
+      if (this.names?.has(first) === false) return false;
     }
     const status = await cachedInputStatus(path);
     if (status === null) this.misses += 1;
-    return namedFileOf(value, status);
+    return status !== null;
   }
 
   private async checkDirectory(): Promise<void> {

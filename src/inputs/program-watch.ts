@@ -15,7 +15,7 @@ import { isUnchanged } from '../fs/file-stamp.ts';
 import { statInput } from '../fs/input-calls.ts';
 import { isAbsent } from '../fs/read.ts';
 import { Batcher } from '../ports/queues.ts';
-import { UNKNOWN_VERSION } from '../records/items/item.ts';
+import { ABSENT_PROGRAM, UNKNOWN_VERSION } from '../records/items/item.ts';
 import type { Program } from '../records/record-kinds.ts';
 import { bytesOfText, escapeRawBytes } from '../words/bytes.ts';
 
@@ -34,6 +34,7 @@ const statusAt = (path: Buffer, last: BigIntStats | null): Promise<BigIntStats |
   statInput(path).catch((error: unknown) => (isAbsent(error) ? null : last));
 
 const digestOf = async (path: Buffer, status: BigIntStats | null): Promise<string | null> => {
+  if (path.length === 0) return ABSENT_PROGRAM;
   const found = await hashFile(path, { maxBytes: Number.MAX_SAFE_INTEGER, follow: true });
   if (found.kind === 'unreadable') return null;
   const isWhole = found.kind === 'content' && isUnchanged(status, await statusAt(path, status));
@@ -55,7 +56,7 @@ export class ProgramWatch {
   private readonly files: Promise<ReadonlyMap<string, string>>;
   private readonly looks = new Batcher(() => this.update());
 
-  /** `files` maps each word that names a program to its file. */
+  /** `files` maps each word that names a program to its file, which is '' if PATH lacks it. */
   constructor(files: Promise<ReadonlyMap<string, string>>) {
     this.files = files;
     this.looked = this.look();

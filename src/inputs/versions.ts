@@ -1,25 +1,25 @@
 /** Implements VersionsPort on real files. */
-import { resolve } from 'node:path';
 import type { NamesFile } from '../command/expansion.ts';
 import type { FileWords } from '../command/file-words.ts';
 import type { VersionsPort } from '../ports/inputs.ts';
+import type { ComparedPath } from '../records/items/item.ts';
 import type { Program } from '../records/record-kinds.ts';
-import { NamedFiles, namedFileNow, PathValues } from './named-files.ts';
+import { tidy } from '../words/paths.ts';
+import { isDirectoryItem } from './files/reader.ts';
+import { PathValues } from './named-files.ts';
+import { PathRecorder } from './path-recorder.ts';
+import { PathComparison } from './path-states.ts';
 import { ProgramWatch } from './program-watch.ts';
-import type { NamedFile } from '../records/items/item.ts';
-import { valuesOf } from '../records/items/values.ts';
-import { FileFinder } from './file-finder.ts';
-import { WordFiles } from './word-files.ts';
 
-/** The limit of `namedFiles` in schemas/shared.json, and of their names in one transaction. */
-const FILES_MAX = 256;
-const CHARACTERS_MAX = 64 * 1024;
+/** The limit of `paths` in schemas/shared.json, and of their names in one transaction. */
+const PATHS_MAX = 1024;
+const CHARACTERS_MAX = 128 * 1024;
 
-const withinLimits = (files: readonly NamedFile[]): NamedFile[] => {
+const withinLimits = (paths: readonly ComparedPath[]): ComparedPath[] => {
   let characters = 0;
-  return files
-    .slice(0, FILES_MAX)
-    .filter(({ name }) => (characters += name.length) <= CHARACTERS_MAX);
+  return paths
+    .slice(0, PATHS_MAX)
+    .filter(({ name, place = '' }) => (characters += name.length + place.length) <= CHARACTERS_MAX);
 };
 
 interface Watched {
@@ -35,41 +35,40 @@ interface Watched {
  */
 export const realVersions = (
   findPrograms: () => Promise<ReadonlyMap<string, string>>,
-  { constants = [], fileWords = () => () => [], warn = () => undefined }: Watched = {},
+  { constants = [], fileWords = () => () => null, warn = () => undefined }: Watched = {},
 ): VersionsPort & { readonly forget: () => void } => {
-  const finder = new FileFinder();
-  const ofValues = new NamedFiles(finder);
-  const ofWords = new WordFiles(finder, warn);
+  const recorder = new PathRecorder();
   const paths = new PathValues();
   const wordsOf = fileWords(paths.namesFile);
   let hasWarned = false;
   let made: ProgramWatch | undefined;
   const watch = (): ProgramWatch => (made ??= new ProgramWatch(findPrograms()));
   const beginFiles: VersionsPort['beginFiles'] = async (item) => {
-    const isWatched = (word: string): boolean =>
-      valuesOf(item.parameters).some(({ value }) => value === word) ||
-      watch().versions.some(({ name }) => name === word) ||
-      resolve(word) === resolve(item.path);
-    const words = (await paths.lookUp(() => wordsOf(item))).filter((word) => !isWatched(word));
-    const parts = await Promise.all([ofValues.begin(item.parameters), ofWords.begin(words)]);
+    const isDirectory = (item.bytes ?? 0) === 0 && isDirectoryItem(item);
+    const named = await paths.lookUp(() => wordsOf({ ...item, isDirectory }));
+    if (named === null) return null;
+    const programs = watch().versions.map(({ name }) => tidy(name));
+    const files = await recorder.begin(named.filter(({ name }) => !programs.includes(name)));
     return {
-      end: () => parts.forEach((part) => part.end()),
-      files: async () => {
-        const all = (await Promise.all(parts.map((part) => part.files()))).flat();
+      end: () => files.end(),
+      paths: async (hasFailed) => {
+        const all = await files.paths(hasFailed);
         const kept = withinLimits(all);
         if (kept.length < all.length && !hasWarned) {
           hasWarned = true;
           warn(
-            `only ${kept.length} of a command's files are watched; --with takes their directory`,
+            `only ${kept.length} of a command's files are compared; --with takes their directory`,
           );
         }
-        return kept;
+        // A directory without the entries of its files would count as changed.
+        const cut = all[kept.length]?.name ?? '';
+        return kept.filter(({ name }) => !cut.startsWith(`${name}/`));
       },
     };
   };
   return {
     look: () => {
-      for (const each of [finder, ofValues, ofWords]) each.expire();
+      recorder.expire();
       return watch().look();
     },
     beginCommand: async () => {
@@ -80,7 +79,7 @@ export const realVersions = (
     },
     forget: () => (made = undefined),
     beginFiles,
-    namedFileNow,
+    compare: () => new PathComparison(),
     namesFile: paths.namesFile,
   };
 };

@@ -1,9 +1,11 @@
 /** A master's part in finding the results that are lost, or of other versions of the command and its files. */
 import type { Ledger } from '../ledger/ledger.ts';
 import type { JobRound } from '../ledger/rules/rounds.ts';
-import { changesIn } from '../ledger/rules/summary.ts';
+import { changesIn, doubtsIn } from '../ledger/rules/summary.ts';
 import type { Verdict } from '../ledger/rules/versions.ts';
-import { markVersions, readVerdicts } from '../ledger/selection/verdicts.ts';
+import { isMarked, markVersions, readVerdicts } from '../ledger/selection/verdicts.ts';
+import { doubtsTexts } from '../records/items/doubts.ts';
+import { newerNeighbours } from './newer-neighbours.ts';
 import { messageOf } from '../records/errors.ts';
 import type { Program } from '../records/record-kinds.ts';
 import { presentPrograms, type VersionsContext } from '../work/attempt-versions.ts';
@@ -12,6 +14,7 @@ import { withRetry } from '../ports/retry-policy.ts';
 import type { LostAttempts } from '../ports/store.ts';
 import { withLost } from '../ledger/rules/finished.ts';
 import { finishedItems, lostText, withLostRemedy } from '../ledger/selection/lost-items.ts';
+import { declaredByAttempts } from '../command/declared-paths.ts';
 import { isResident } from '../command/resident.ts';
 
 export class Changes {
@@ -24,6 +27,8 @@ export class Changes {
   private ledger: Ledger | null = null;
   private afterSetup: readonly Program[] | undefined;
   private reloaded: Promise<void> | undefined;
+  /** The verdicts on the results of earlier runs, once they have been read. */
+  private earlier: ReadonlyMap<string, Verdict> | null = null;
   private readonly reported = new Set<string>();
 
   constructor(start: Membership, round: () => JobRound) {
@@ -38,7 +43,7 @@ export class Changes {
       ports.versions && {
         port: ports.versions,
         programs: () => this.round().rounds.at(-1)?.programs ?? [],
-        mark: () => markVersions(ports, view.epoch),
+        mark: (kind) => markVersions(ports, view.epoch, kind),
         ...(awaitsSetup && { beforeScan: (signal: AbortSignal) => this.reloadAfterSetup(signal) }),
       }
     );
@@ -84,7 +89,9 @@ export class Changes {
   async report(ledger: Ledger): Promise<void> {
     const { options, ports } = this.start;
     // A Python executor judges each call itself.
-    if (options.rerun !== undefined || isResident(options.command)) return;
+    if (isResident(options.command)) return;
+    if (options.rerun === 'changed') await this.reportNeighbours(ledger);
+    if (options.rerun !== undefined) return;
     await this.reportLosses(ledger);
     const verdicts = await this.read(ledger);
     if (this.round().changes.size + verdicts.size > 0) {
@@ -96,6 +103,41 @@ export class Changes {
     this.awaitSetup()
       .then(async () => this.tell(ledger, await this.read(ledger)))
       .catch((error: unknown) => ports.log.warn({}, messageOf(error)));
+  }
+
+  /** Root only, when no item is left: tells of the paths that have changed while commands ran. */
+  async reportDoubts(ledger: Ledger): Promise<void> {
+    const { ports, view } = this.start;
+    if (ports.versions === undefined) return;
+    const all = [this.earlier ?? new Map<string, Verdict>()];
+    if (await isMarked(ports, view.epoch, 'doubts')) {
+      await ledger.catchUp(ledger.owners.knownPositions());
+      // The files were compared when the run began, or when their commands ended.
+      const { rounds } = this.round();
+      const comparison = {
+        rounds,
+        programs: this.afterSetup,
+        declared: declaredByAttempts(rounds),
+        differing: async () => [],
+      };
+      const own = await readVerdicts(ports, ledger.states(), comparison);
+      const isNew = ([item, { token, doubted }]: [string, Verdict]): boolean =>
+        doubted !== undefined && this.earlier?.get(item)?.token !== token;
+      this.tell(ledger, new Map([...own].filter(isNew)), new Map());
+      all.push(own);
+    }
+    for (const text of doubtsTexts(doubtsIn(ledger.states(), ...all)))
+      ports.log.warn({ overridesQuiet: true }, text);
+  }
+
+  private async reportNeighbours(ledger: Ledger): Promise<void> {
+    const { ports } = this.start;
+    if (this.until.every((number) => number === 0)) return;
+    const files = (await ports.versions?.besideScripts?.()) ?? [];
+    if (files.length === 0) return;
+    await ledger.catchUp(ledger.owners.knownPositions());
+    const text = await newerNeighbours(ports, ledger.states(), this.until, files);
+    if (text !== null) ports.log.warn({}, text);
   }
 
   private async findLosses(ledger: Ledger): Promise<LostAttempts> {
@@ -116,8 +158,12 @@ export class Changes {
     if (text !== null) ports.log.warn({ overridesQuiet: true }, withLostRemedy(text));
   }
 
-  private tell(ledger: Ledger, verdicts: ReadonlyMap<string, Verdict>): void {
-    for (const change of changesIn(ledger.states(), this.round(), verdicts)) {
+  private tell(
+    ledger: Ledger,
+    verdicts: ReadonlyMap<string, Verdict>,
+    changes = this.round().changes,
+  ): void {
+    for (const change of changesIn(ledger.states(), { ...this.round(), changes }, verdicts)) {
       const key = JSON.stringify(change.edited);
       if (!this.reported.has(key))
         this.start.control.onEvent({ kind: 'command-changed', ...change });
@@ -129,12 +175,13 @@ export class Changes {
     const { ports } = this.start;
     if (ports.versions === undefined) return new Map();
     const { rounds } = this.round();
-    const namedFile = ports.versions.namedFileNow;
-    return readVerdicts(ports, ledger.states(), {
+    this.earlier = await readVerdicts(ports, ledger.states(), {
       rounds,
-      namedFile,
+      declared: declaredByAttempts(rounds),
+      differing: ports.versions.compare().differing,
       programs: this.afterSetup,
       until: this.until,
     });
+    return this.earlier;
   }
 }

@@ -469,7 +469,8 @@ export class JobWork {
   async endRun({ ports, view }: Membership): Promise<void> {
     if (!this.isListed) await this.endListing();
     this.isListed = true;
-    const { run } = this;
+    const { ledger, run } = this;
+    if (ledger !== null && run !== null) await this.changes.reportDoubts(ledger);
     if (run !== null && run.outdated.size > 0) await endRound(ports, view.epoch, run.round);
   }
 

@@ -195,8 +195,8 @@ const PIPELINES = {
     { many: true, notForAgent },
   ),
   with: flag(
-    text('NAME=PATH'),
-    'give every item this file, this directory or the results of this job as {NAME}; ' +
+    text('[NAME=]PATH'),
+    'every item reads this file, this directory or the results of this job, as {NAME} if it has one; ' +
       'when it changes, the items run again; may be repeated',
     { many: true, notForAgent, notFromEnvironment: true },
   ),

@@ -1,25 +1,26 @@
 /** The flags that make a job a step of a pipeline. */
 import { refuseUsage } from '../records/errors.ts';
 import type { StepOptions } from '../steps/step.ts';
+import { isUnnamed, nameOfPath } from '../records/shared-names.ts';
 import type { Parsed } from './parse.ts';
 import { isExploring } from './unused.ts';
 import { NAME_CHARACTERS_MAX } from '../command/item-names.ts';
 
 /** The limits of the schema. */
 const JOBS_MAX = 64;
+const PATH_CHARACTERS_MAX = 4096;
 const COLUMN_CHARACTERS_MAX = 256;
 
-const SHARED = /^([A-Za-z_]\w{0,127})=(.{1,4096})$/s;
+const SHARED = /^([A-Za-z_]\w{0,127})=(.*)$/s;
 const PLACEHOLDERS: ReadonlySet<string> = new Set(['id', 'out', 'scratch']);
 
 const sharedOf = (parsed: Parsed): NonNullable<StepOptions['shared']> => {
   const shared = new Map<string, string>();
   for (const text of [parsed.values.with ?? []].flat()) {
-    const [, name, given] = SHARED.exec(text) ?? [];
-    if (name === undefined || given === undefined)
-      return refuseUsage(
-        `--with takes NAME=PATH, such as ref=genome.fa, with letters, digits and _ in NAME`,
-      );
+    const [, name = nameOfPath(text), given = text] = SHARED.exec(text) ?? [];
+    if (given === '' || given.length > PATH_CHARACTERS_MAX)
+      refuseUsage('--with takes PATH or NAME=PATH, such as ref=genome.fa');
+    if (isUnnamed(name) && shared.has(name)) continue;
     if (PLACEHOLDERS.has(name) || shared.has(name))
       refuseUsage(`--with ${name}: {${name}} already has a meaning, so choose another name`);
     if (isExploring(parsed) || parsed.values.feedback === true)

@@ -3,7 +3,7 @@
  * and never enter a record.
  */
 import type { SizeAndTime, ItemInput } from '../records/items/item-input.ts';
-import type { Lease, NamedFile, Parameters } from '../records/items/item.ts';
+import type { ComparedPath, Lease, Parameters } from '../records/items/item.ts';
 import type { Program } from '../records/record-kinds.ts';
 
 type EarlierResults = NonNullable<ItemInput['from']>;
@@ -266,7 +266,20 @@ export interface FilesOfCommand {
   /** Call this as soon as the command has ended. */
   end(): void;
   /** Call this after the next look. */
-  files(): Promise<NamedFile[]>;
+  paths(hasFailed: boolean): Promise<ComparedPath[]>;
+}
+
+export interface Neighbour {
+  readonly name: string;
+  readonly script: string;
+  readonly modifiedMs: number;
+  /** It has the extension of a script. */
+  readonly isSource: boolean;
+}
+
+export interface PathsNow {
+  /** The entries that differ, and one like that of an absent path for each file that was added. */
+  readonly differing: (paths: readonly ComparedPath[]) => Promise<ComparedPath[]>;
 }
 
 /** The programs of the command and the files that values name, on this host. */
@@ -275,12 +288,16 @@ export interface VersionsPort {
   look(): Promise<void>;
   /** Returns a function that gives the programs that a command has run which starts after this call. */
   beginCommand(): Promise<() => Promise<Program[]>>;
-  /** Await this before the command starts. It waits for a named file that must be recalled. */
-  beginFiles(item: Lease & { readonly id: string; readonly path: string }): Promise<FilesOfCommand>;
+  /** Await this before the command starts, also for a recall. Null if the worker observes its files. */
+  beginFiles(
+    item: Lease & { readonly id: string; readonly path: string },
+  ): Promise<FilesOfCommand | null>;
   /** Only with `--setup`: resolves once it has succeeded here and its programs are followed. */
   readonly setUp?: Promise<void>;
-  /** Bypasses this host's cache. Null unless the name is that of a regular file. */
-  readonly namedFileNow: (name: string) => NamedFile | null;
+  /** The files that a script of the command may read without the line naming them. */
+  besideScripts?(): Promise<Neighbour[]>;
+  /** Begins a comparison with the files that are there now. */
+  compare(): PathsNow;
   /** Whether a value is the path of an existing file of any kind. */
   readonly namesFile: (value: string) => boolean;
 }

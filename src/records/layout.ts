@@ -51,6 +51,7 @@ export const layout = {
   roundEnd: (epoch: string, round: number): SharedPath => `epochs/${epoch}/rounds/${round}.ended`,
   /** See ledger/selection/verdicts.ts. */
   versionsMark: (epoch: string): SharedPath => `epochs/${epoch}/rounds/versions`,
+  doubtsMark: (epoch: string): SharedPath => `epochs/${epoch}/rounds/doubts`,
   /** See ledger/selection/published-names.ts. */
   republished: (epoch: string): SharedPath => `epochs/${epoch}/republished`,
   /** An empty directory for each selection, and another one once all its inputs are listed. */

@@ -126,3 +126,6 @@ export const REQUEST_RECORD_BYTES_MAX = 80 * 1024 * 1024;
 /** The longest path and name that Linux accepts: PATH_MAX without its final NUL, and NAME_MAX. */
 export const HOST_PATH_BYTES_MAX = 4095;
 export const HOST_NAME_BYTES_MAX = 255;
+
+/** A directory that a command names is compared if it has at most this many names below it. */
+export const DIRECTORY_NAMES_MAX = 1000;

@@ -109,6 +109,7 @@ const DETAIL_KEYS = [
   'resources',
   'programs',
   'namedFiles',
+  'paths',
   'inputChanged',
   'watchedNs',
 ] as const;

@@ -15,6 +15,13 @@ import { printData, printJson, printMessage, printWarning } from '../terminal/ou
 import type { Settings } from '../options/settings.ts';
 import { withLostRemedy } from '../ledger/selection/lost-items.ts';
 import { NEVER_RUN } from '../api/preview-reasons.ts';
+import { fileWordsOf } from '../command/file-words.ts';
+import { cachedStatus } from '../fs/file-stamp.ts';
+import { exactEnvironment } from '../process/raw-bytes.ts';
+import { doubtsTexts } from '../records/items/doubts.ts';
+import { bytesOfText, escapeRawBytes } from '../words/bytes.ts';
+import { tidy } from '../words/paths.ts';
+import { programFiles } from '../workers/command/programs.ts';
 
 /** How many commands are listed, and how many done and failed items. `--verbose` lists all. */
 const SHOWN = 10;
@@ -27,8 +34,48 @@ const namesLines = (title: string, { count, first }: Names): string[] => [
 /** The results that the run would keep although they are lost or outdated. */
 const noticesOf = ({ job }: RunPreview): string[] => [
   ...(job?.changes ?? []).map((change) => eventLine({ kind: 'command-changed', ...change }) ?? ''),
+  ...(job === undefined ? [] : doubtsTexts(job.doubts)),
   ...(typeof job?.lost === 'string' ? [withLostRemedy(job.lost)] : []),
 ];
+
+/** The files beside the inputs that count for the listed commands and the finished items. */
+const comparedLines = async (
+  { first, job }: RunPreview,
+  { master, step }: Settings,
+  shown: number,
+): Promise<string[]> => {
+  const wordsOf = fileWordsOf(
+    master,
+    { environment: exactEnvironment(), here: process.cwd() },
+    namesFile,
+  );
+  const ofWords = first
+    .flatMap(
+      (values) =>
+        wordsOf({
+          ...values,
+          isDirectory: cachedStatus(bytesOfText(values.path))?.isDirectory() === true,
+        }) ?? [],
+    )
+    .flatMap(({ name }) => {
+      const status = cachedStatus(bytesOfText(name));
+      return status?.isDirectory() === true
+        ? [`${name}/`]
+        : status?.isFile() === true
+          ? [name]
+          : [];
+    });
+  const programs = [...(await programFiles(master.command, undefined, master.workdir))];
+  const names = new Set([
+    ...programs.filter(([word, file]) => word === file).map(([word]) => tidy(word)),
+    ...(step?.shared ?? []).map(({ given }) => given),
+    ...ofWords,
+    ...(job?.compared ?? []),
+  ]);
+  const listed = [...names].slice(0, shown).map((name) => escapeRawBytes(name));
+  const more = names.size > shown ? ' and more (see --verbose)' : '';
+  return names.size === 0 ? [] : [`compared: ${listed.join(', ')}${more}`];
+};
 
 const summaryLines = ({ items, first, job }: RunPreview, notices: readonly string[]): string[] => {
   const all = plural(items, 'item');
@@ -107,6 +154,7 @@ export const dryRun = async (settings: Settings, host: HostOptions): Promise<num
     refused.push({ name, text });
     await say(`input refused: ${name}: ${text}`);
   }
+  for (const line of quiet ? [] : await comparedLines(found, settings, shown)) await say(line);
   const notices = noticesOf(found);
   for (const line of quiet ? notices : summaryLines(found, notices)) await say(line);
   const record = recordOf(found, { commands, refused });

@@ -4,6 +4,7 @@
  */
 import { realpathSync } from 'node:fs';
 import { join, normalize, resolve } from 'node:path';
+import { withText } from '../records/shared-names.ts';
 import type { RealDirectory } from '../fs/directory.ts';
 import { existsNow } from '../fs/file-stamp.ts';
 import { placeOfJob } from '../job/locate.ts';
@@ -12,6 +13,7 @@ import { mayBeStep, readStep, type Problem } from '../job/step-record.ts';
 import { readItemStates } from '../job/store/item-states.ts';
 import { editText } from '../ledger/rules/finished.ts';
 import { isFlockstepError } from '../records/errors.ts';
+import { doubtText } from '../records/items/doubts.ts';
 import { escapeRawBytes } from '../words/bytes.ts';
 import { plural, printable } from '../words/words.ts';
 import { goesOn, readActivity } from './activity.ts';
@@ -24,8 +26,14 @@ import { hashFile } from '../fs/content.ts';
 
 type NamedJob = Pick<EarlierJob, 'name' | 'directory'>;
 
-export const withRemedy = (text: string): string =>
-  `${text}; run the steps again in their order, with --rerun changed`;
+/** A doubt makes no result outdated, and its text has its remedies. */
+interface Notice {
+  readonly text: string;
+  readonly isDoubt?: true;
+}
+
+export const withRemedy = ({ text, isDoubt }: Notice): string =>
+  printable(isDoubt ? text : `${text}; run the steps again in their order, with --rerun changed`);
 
 /** Null while the job goes on, because that run may bring it up to date. */
 const endedJobIn = async (directory: RealDirectory): Promise<JobReader | null> => {
@@ -46,7 +54,7 @@ const changedShared = async ({ directory, view }: JobReader): Promise<string[]> 
     const file = changed ?? (await firstAdded(path, files));
     const what = changed === null ? 'was added' : 'has changed';
     if (file !== null)
-      reasons.push(`${escapeRawBytes(join(given, file))} (--with ${name}) ${what}`);
+      reasons.push(`${escapeRawBytes(join(given, file))} (${withText(name)}) ${what}`);
   }
   return reasons;
 };
@@ -68,7 +76,7 @@ const workingDirectoryOf = ({ name, directory }: NamedJob): string => {
   return output?.endsWith(ending) === true ? output.slice(0, 1 - ending.length) : '.';
 };
 
-const outdatedIn = async (earlier: NamedJob, checksInputs: boolean): Promise<string[]> => {
+const outdatedIn = async (earlier: NamedJob, checksInputs: boolean): Promise<Notice[]> => {
   const job = await endedJobIn(earlier.directory);
   if (job === null) return [];
   const states = await readItemStates(job, null, { workingDirectory: workingDirectoryOf(earlier) });
@@ -80,16 +88,24 @@ const outdatedIn = async (earlier: NamedJob, checksInputs: boolean): Promise<str
   const hasFiles = checksInputs && itemSourcesOf(await readStep(job.directory)).length === 0;
   const input = hasFiles ? await editedInput(job) : null;
   if (input !== null) reasons.push(`${input} has changed`);
-  return [...(await changedTables(job)), ...(await changedShared(job)), ...reasons].map(
-    (reason) => `the earlier step ${earlier.name} is outdated: ${reason}`,
-  );
+  const outdated = [...(await changedTables(job)), ...(await changedShared(job)), ...reasons];
+  const doubts = doubtText(states.doubts(), `the line that ran ${earlier.name}`);
+  return [
+    ...outdated.map((reason) => ({
+      text: `the earlier step ${earlier.name} is outdated: ${reason}`,
+    })),
+    ...doubts.map((text) => ({
+      text: `the earlier step ${earlier.name} is ${text}`,
+      isDoubt: true as const,
+    })),
+  ];
 };
 
 /** The results of a step can be read whatever has become of the jobs before it. */
-const orDoubt = (texts: Promise<string[]>): Promise<string[]> =>
-  texts.catch((error: unknown) => {
+const orUnreadable = (notices: Promise<Notice[]>): Promise<Notice[]> =>
+  notices.catch((error: unknown) => {
     if (!isFlockstepError(error)) throw error;
-    return [`an earlier step may be outdated, but cannot be read: ${error.message}`];
+    return [{ text: `an earlier step may be outdated, but cannot be read: ${error.message}` }];
   });
 
 const jobsBefore = async (later: RealDirectory): Promise<NamedJob[]> =>
@@ -100,34 +116,33 @@ const jobsBefore = async (later: RealDirectory): Promise<NamedJob[]> =>
 const outdatedOfEach = async (
   jobs: readonly NamedJob[],
   { checksInputs }: { readonly checksInputs: boolean },
-): Promise<string[]> => {
-  const texts: string[] = [];
+): Promise<Notice[]> => {
+  const texts: Notice[] = [];
   for (const job of new Map(jobs.map((each) => [each.directory.root, each])).values())
-    texts.unshift(...(await orDoubt(outdatedIn(job, checksInputs))));
+    texts.unshift(...(await orUnreadable(outdatedIn(job, checksInputs))));
   return texts;
 };
 
 /** For a step that reads these jobs now. To look at their input files would cost each step a request for each. */
-export const outdatedAmong = async (jobs: readonly NamedJob[]): Promise<string[]> => {
+export const outdatedAmong = async (jobs: readonly NamedJob[]): Promise<Notice[]> => {
   const before = await Promise.all(jobs.map(({ directory }) => jobsBefore(directory)));
-  return (await outdatedOfEach([...jobs, ...before.flat()], { checksInputs: false })).map(
-    printable,
-  );
+  return outdatedOfEach([...jobs, ...before.flat()], { checksInputs: false });
 };
 
 /** For a reader of a job. Covers the job's own `--with` too. */
-export const outdatedBefore = async (directory: RealDirectory): Promise<string[]> => {
+export const outdatedBefore = async (directory: RealDirectory): Promise<Notice[]> => {
   if (!mayBeStep(directory)) return [];
   const job = await endedJobIn(directory);
   const own = job === null ? [] : await changedShared(job);
-  const earlier = await orDoubt(
+  const earlier = await orUnreadable(
     jobsBefore(directory).then((jobs) => outdatedOfEach(jobs, { checksInputs: true })),
   );
-  return [...earlier, ...own.map((reason) => `this step is outdated: ${reason}`)].map(printable);
+  return [...earlier, ...own.map((reason) => ({ text: `this step is outdated: ${reason}` }))];
 };
 
-const textsOf = (problems: Promise<readonly Problem[]>): Promise<string[]> =>
-  orDoubt(problems.then((all) => [...new Set(all.map(({ text }) => text))]));
+const textsOf = async (problems: Promise<readonly Problem[]>): Promise<string[]> => [
+  ...new Set((await orUnreadable(problems.then((all) => [...all]))).map(({ text }) => text)),
+];
 
 interface EarlierNotices {
   readonly notices: readonly string[];
@@ -141,9 +156,10 @@ export const noticesBefore = async (job: JobReader | null): Promise<EarlierNotic
   const unread = await textsOf(outdatedSteps(job.directory));
   const problems = unread.length > 0 ? unread : await textsOf(problemsBefore(job.directory));
   const outdated = await outdatedBefore(job.directory);
+  const first = outdated.find(({ isDoubt }) => isDoubt !== true);
   const incomplete = problems.map((text) => `these results are outdated or incomplete: ${text}`);
   return {
     notices: [...incomplete, ...outdated.map(withRemedy)],
-    reason: outdated[0] ?? unread[0],
+    reason: first === undefined ? unread[0] : printable(first.text),
   };
 };

@@ -1,4 +1,5 @@
 /** Connects the scan and the input directories of a step to a master's input port. */
+import { withText } from '../records/shared-names.ts';
 import { shellSyntaxWarner, suspectPlaceholders, type NamesFile } from '../command/expansion.ts';
 import type { CommandSource } from '../command/template.ts';
 import { openCoordinationForReading } from '../fs/open.ts';
@@ -100,7 +101,7 @@ const previewOf = async ({
   });
   return {
     problems: problems.map(({ text }) => text),
-    changed: changed.map(({ name, given }) => `${given} (--with ${name})`),
+    changed: changed.map(({ name, given }) => `${given} (${withText(name)})`),
   };
 };
 

@@ -3,6 +3,7 @@ import { accessSync, constants, realpathSync, existsSync } from 'node:fs';
 import { resolve, basename, dirname, join, relative } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { StoredSubmission } from '../allocations/submission.ts';
+import { isUnnamed } from '../records/shared-names.ts';
 import type { RealDirectory } from '../fs/directory.ts';
 import { openCoordinationForReading } from '../fs/open.ts';
 import { requireUtf8RealPath } from '../process/raw-bytes.ts';
@@ -175,7 +176,7 @@ const openShared = async (
   { name, given }: Pick<Shared, 'name' | 'given'>,
   own: OwnDirectories,
 ): Promise<Shared> => {
-  const option = `--with ${name}=${given}`;
+  const option = isUnnamed(name) ? `--with ${given}` : `--with ${name}=${given}`;
   requireUtf8RealPath('--with', given);
   const path = resolve(given);
   if (isWithin(own.output, path) || isWithin(own.directory, path))
@@ -196,6 +197,8 @@ const openShared = async (
     refuseUsage(`${option}: it cannot be read: ${errnoOf(error)}`);
   }
   const job = status.isDirectory() && holdsJob(given) ? earlierJobAt(given, given) : null;
+  if (job !== null && isUnnamed(name))
+    refuseUsage(`${option}: the results of a job need a placeholder, as in --with ref=${given}`);
   if (job !== null) await checkNoCycle(job, own.directory, option);
   else if (status.isDirectory() && isJobDirectory(path, await listEntries(path)))
     throw goneError(given, 'has results, but no longer the records of its job');

@@ -8,16 +8,23 @@
 import type { Lease } from '../ledger/ledger.ts';
 import type { Clock } from '../ports/clock.ts';
 import type { InputPort, VersionsPort } from '../ports/inputs.ts';
-import { SETUP_PROGRAM, UNKNOWN_VERSION, type AttemptVersions } from '../records/items/item.ts';
+import {
+  ABSENT_PROGRAM,
+  SETUP_PROGRAM,
+  UNKNOWN_VERSION,
+  type AttemptVersions,
+} from '../records/items/item.ts';
 import type { Program } from '../records/record-kinds.ts';
+import type { Mark } from '../ledger/selection/verdicts.ts';
+import { valuesOf } from '../records/items/values.ts';
 import { contentOf } from '../ledger/rules/requests.ts';
 
 export interface VersionsContext {
   readonly port: VersionsPort;
   /** The programs of the current round. */
   readonly programs: () => readonly Program[];
-  /** Durably tells later runs that attempts of this job have versions. */
-  readonly mark: () => Promise<void>;
+  /** Durably tells later runs that attempts of this job have versions, or may be in doubt. */
+  readonly mark: (kind: Mark) => Promise<void>;
   /** Resolves when it is known which results are outdated, or when the signal is aborted. */
   readonly beforeScan?: (signal: AbortSignal) => Promise<void>;
 }
@@ -29,7 +36,7 @@ export interface RecorderContext {
 }
 
 /** Call this when the command has ended. With `mayWait`, it may share a later look with others. */
-export type VersionsAtEnd = (mayWait: boolean) => Promise<AttemptVersions>;
+export type VersionsAtEnd = (mayWait: boolean, hasFailed?: boolean) => Promise<AttemptVersions>;
 
 const LOOK_MS = 100;
 const INPUTS_NAMED_MAX = 3;
@@ -41,7 +48,7 @@ export class VersionRecorder {
   /** The commands that have ended since the last look. */
   private waiting: ((looked: Promise<void>) => void)[] = [];
   private isLookDue = false;
-  private marked: Promise<void> | null = null;
+  private readonly marked: Partial<Record<Mark, Promise<void>>> = {};
   private readonly reportedPrograms = new Set<string>();
   /** The digests with which the first command ran after `--setup`. */
   private afterSetup: readonly Program[] | undefined;
@@ -59,22 +66,32 @@ export class VersionRecorder {
     if (clock.now() - this.lookedAtMs >= LOOK_MS) this.look();
     const programsRun = await port.beginCommand();
     const named = await port.beginFiles({ ...lease, id: contentOf(lease), path: opened.path });
-    return async (mayWait) => {
-      named.end();
+    return async (mayWait, hasFailed = false) => {
+      named?.end();
       const inputCheck = corpus.hasChanged?.(opened);
       await this.nextLook(mayWait);
-      const namedFiles = await named.files();
+      const paths = (await named?.paths(hasFailed)) ?? [];
+      // Without the key, the values of a failed item would all count as absent paths.
+      const hasPaths =
+        paths.length > 0 || (hasFailed && named !== null && valuesOf(lease.parameters).length > 0);
       const programs = this.differing(await programsRun());
       const hasChanged = (await inputCheck) === true;
       if (hasChanged) this.reportInput(lease);
-      if (hasChanged || namedFiles.length + programs.length > 0)
-        await (this.marked ??= this.versions.mark());
+      if (hasChanged || hasPaths || programs.length > 0) await this.mark('versions');
+      if (
+        paths.some(({ during, directory }) => during === 'changed' || directory?.unlisted === true)
+      )
+        await this.mark('doubts');
       return {
         ...(programs.length === 0 ? {} : { programs }),
-        ...(namedFiles.length === 0 ? {} : { namedFiles }),
+        ...(hasPaths ? { paths } : {}),
         ...(hasChanged ? { inputChanged: true } : {}),
       };
     };
+  }
+
+  private mark(kind: Mark): Promise<void> {
+    return (this.marked[kind] ??= this.versions.mark(kind));
   }
 
   private look(): void {
@@ -108,7 +125,7 @@ export class VersionRecorder {
       );
     const others = run.filter(({ name, sha256 }) => {
       const digest = recorded.find((program) => program.name === name)?.sha256;
-      return digest === undefined ? hasSetup : digest !== sha256;
+      return digest === undefined ? hasSetup && sha256 !== ABSENT_PROGRAM : digest !== sha256;
     });
     for (const { name, sha256 } of others) {
       const first = [...(this.afterSetup ?? []), ...recorded].find((each) => each.name === name);

@@ -636,7 +636,7 @@ export class Work {
       } else this.backlog.noteFailure(result.durationMs, this.outcome.isLastAttempt(lease, result));
     }
     const mayWait = this.hasSteadyQueue && result.exitStatus === 0;
-    const looked = hasRun ? versionsAtEnd?.(mayWait) : undefined;
+    const looked = hasRun ? versionsAtEnd?.(mayWait, result.exitStatus !== 0) : undefined;
     // `finish` reports the error, possibly after a wait in the backlog.
     looked?.catch(() => undefined);
     const finish = async (): Promise<void> => {

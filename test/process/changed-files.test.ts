@@ -119,7 +119,7 @@ test('the last content of a watched file counts, and a failure of its first part
   await running.ended;
 });
 
-test('a file to which all items append is no change, but an edit of it or of a common input is', async (t) => {
+test('a file to which all items append is output, and an edit of a common input is a change', async (t) => {
   const { write, call } = jobOn(t);
   write('reference', 'old');
   const run = async (...values: string[]): Promise<string> => {
@@ -134,7 +134,81 @@ test('a file to which all items append is no change, but an edit of it or of a c
   assert.equal(await run('c'), 'c');
   assert.equal(await run('a', 'b', 'c'), 'a b');
   write('all', '');
-  assert.equal(await run('a', 'b', 'c'), 'a b c');
+  assert.equal(await run('a', 'b', 'c'), '');
+});
+
+test('an edit in a case directory runs exactly that case, again and again', async (t) => {
+  const { cwd, write, call } = jobOn(t);
+  write('prog', `#!/bin/sh\ncat INPUT >>'${cwd}/ran'; date +%N >OUTPUT\n`);
+  const cases = [':::', 'cases/a/', 'cases/b/'];
+  const forms = [
+    ['--workdir', '{}', '--', './prog', ...cases],
+    ['--output', 'other', '--', 'sh', '-c', 'cd {} && ../../prog', ...cases],
+  ];
+  for (const form of forms) {
+    const run = async (): Promise<string> => {
+      const { ran, stderr } = await call('run', '--rerun', 'changed', ...form);
+      assert.doesNotMatch(stderr, /doubt|changed/);
+      return ran;
+    };
+    fs.rmSync(join(cwd, 'cases'), { recursive: true, force: true });
+    for (const name of ['a', 'b']) {
+      fs.mkdirSync(join(cwd, 'cases', name), { recursive: true });
+      write(`cases/${name}/INPUT`, `${name}\n`);
+    }
+    assert.equal(await run(), 'a b');
+    for (const text of ['c', 'd']) {
+      write('cases/b/INPUT', `${text}\n`);
+      assert.equal(await run(), text);
+    }
+    assert.equal(await run(), '');
+  }
+});
+
+test('a path in doubt is named by runs, results and later steps, until either remedy is followed', async (t) => {
+  const { write, call } = jobOn(t);
+  write('data', 'old');
+  write('edit.sh', 'echo $1 >>ran; [ -e calm ] || echo more >>$1');
+  const run = (...more: string[]) =>
+    call('run', '--quiet', ...more, '--', 'sh', 'edit.sh', ':::', 'data');
+  const doubt = /in doubt: data changed .* --makes.* --rerun all/;
+  assert.match((await run()).stderr, doubt);
+  const again = await run('--rerun', 'changed');
+  assert.deepEqual([again.ran, doubt.test(again.stderr)], ['', true]);
+  assert.match((await call('results')).stderr, doubt);
+  const later = await call('run', '--from', 'flockstep-out', '--output', 'later', '--', 'true');
+  assert.match(later.stderr, doubt);
+  const declared = await run('--rerun', 'changed', '--makes', '{}');
+  assert.deepEqual([declared.ran, declared.stderr], ['', '']);
+  assert.equal((await call('results')).stderr, '');
+  write('calm', '');
+  const repeated = await run('--rerun', 'all');
+  assert.deepEqual([repeated.ran, repeated.stderr], ['data', '']);
+});
+
+test('a newer file beside the script is named until --with has it; a missing program counts once it is there', async (t) => {
+  const { cwd, write, call } = jobOn(t);
+  fs.mkdirSync(join(cwd, 'code'));
+  write('code/helper.sh', 'word=old');
+  write('code/main.sh', '. code/helper.sh; echo $word >>ran');
+  const words = ['--rerun', 'changed', '--', 'sh', '-c', 'sh code/main.sh | sieve', ':::', 'a'];
+  const environment = { PATH: `${cwd}/in:${process.env['PATH']}` };
+  const run = async (...more: string[]): Promise<[string, boolean]> => {
+    write('ran', '');
+    const { stderr } = await flockstep(t, ['run', '--accept-exit', 'any', ...more, ...words], {
+      cwd,
+      environment,
+    }).ended;
+    return [fs.readFileSync(join(cwd, 'ran'), 'utf8'), /code\/helper\.sh; .*--with/.test(stderr)];
+  };
+  assert.deepEqual(await run(), ['old\n', false]);
+  write('in/sieve', '#!/bin/sh\n');
+  assert.deepEqual(await run(), ['old\n', false]);
+  write('code/helper.sh', 'word=new');
+  assert.deepEqual(await run(), ['', true]);
+  assert.deepEqual(await run('--with', 'code/helper.sh'), ['new\n', false]);
+  const { stderr } = await call('run', '--dry-run', '--with', './code/helper.sh', ...words);
+  assert.match(stderr, /compared: code\/main.sh, .\/code\/helper.sh\n[^]*1 done, 0 would run/);
 });
 
 test('another setup counts as a change, and so does a program that it provides or rebuilds', async (t) => {

@@ -23,7 +23,7 @@ test('wrong sources and names are refused before anything is stored', async (con
     '--with ref=absent --table sheet': /no such file/,
     '--with ref=. --table sheet': /its own results/,
     '--with ref=/dev/null --table sheet': /device/,
-    '--with sheet --table sheet': /NAME=PATH/,
+    '--with ref= --table sheet': /NAME=PATH/,
     '--with out=sheet --table sheet': /already has a meaning/,
     '--with kind=sheet --table sheet': /a column has that name/,
     '--with kind=sheet --from a': /a column has that name/,

@@ -5,7 +5,6 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { setImmediate as turn, setTimeout as sleep } from 'node:timers/promises';
 import { Rechecks } from '../../src/inputs/files/rechecks.ts';
-import { NamedFiles } from '../../src/inputs/named-files.ts';
 import { realVersions } from '../../src/inputs/versions.ts';
 import type { Ledger } from '../../src/ledger/ledger.ts';
 import type { NewItem } from '../../src/ledger/rules/requests.ts';
@@ -56,10 +55,10 @@ test('quick commands share one look, which comes after their end', async () => {
       let atEnd = '';
       return {
         end: () => (atEnd = `${looks}`),
-        files: async () => [{ name: 'a', bytes: looks, modifiedNs: atEnd }],
+        paths: async () => [{ name: 'a', file: { bytes: looks, modifiedNs: atEnd } }],
       };
     },
-    namedFileNow: () => null,
+    compare: () => ({ differing: async () => [] }),
     namesFile: () => false,
   };
   let marks = 0;
@@ -76,10 +75,14 @@ test('quick commands share one look, which comes after their end', async () => {
   const ends = Array.from({ length: 100 }, () => end(true));
   await turn();
   wake();
-  const seen = (await Promise.all(ends)).map(({ namedFiles }) => namedFiles?.[0]?.bytes);
-  assert.equal((await ends[0])?.namedFiles?.[0]?.modifiedNs, '1', 'files are seen before the wait');
+  const seen = (await Promise.all(ends)).map(({ paths }) => paths?.[0]?.file?.bytes);
+  assert.equal(
+    (await ends[0])?.paths?.[0]?.file?.modifiedNs,
+    '1',
+    'files are seen before the wait',
+  );
   assert.deepEqual([new Set(seen), looks, marks], [new Set([2]), 2, 1]);
-  assert.equal((await end(false)).namedFiles?.[0]?.bytes, 3);
+  assert.equal((await end(false)).paths?.[0]?.file?.bytes, 3);
 });
 
 test('a listing that rules out most values hides no file, not even a new one', async (t) => {
@@ -89,14 +92,10 @@ test('a listing that rules out most values hides no file, not even a new one', a
     fs.mkdirSync('sub');
     for (const name of ['é.dat', 'sub/b']) fs.writeFileSync(name, name);
     const finder = new FileFinder();
-    const files = new NamedFiles(finder);
     const named = async (...values: string[]): Promise<string[]> => {
       finder.expire();
-      files.expire();
-      const parameters = values.map((value, at) => ({ name: `${at + 1}`, value }));
-      const command = await files.begin(parameters);
-      command.end();
-      return (await command.files()).map(({ name }) => name);
+      const found = await Promise.all(values.map((value) => finder.exists(value)));
+      return values.filter((_, at) => found[at]);
     };
     for (let round = 0; round < 2; round++) {
       for (let value = 0; value < 50; value++) assert.deepEqual(await named(`${value}`), []);
@@ -104,12 +103,9 @@ test('a listing that rules out most values hides no file, not even a new one', a
       await sleep(30);
     }
     const real = ['é.dat', 'sub/b', './é.dat', join(process.cwd(), 'sub/b')];
-    assert.deepEqual(
-      await named(...real, 'sub', '', '/dev/null', 'é.dat/x', 'x'.repeat(5000)),
-      real,
-    );
+    assert.deepEqual(await named(...real, '', 'é.dat/x', 'x'.repeat(5000)), real);
     fs.writeFileSync('7', '');
-    assert.deepEqual(await named('7', '7'), ['7']);
+    assert.deepEqual(await named('7'), ['7']);
   } finally {
     process.chdir(before);
   }

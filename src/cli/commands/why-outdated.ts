@@ -4,6 +4,7 @@ import { readItemStates } from '../../job/store/item-states.ts';
 import type { Why } from '../../records/generated/why.ts';
 import { changeText } from '../../text/progress.ts';
 import { outdatedBefore } from '../../steps/outdated.ts';
+import { printable } from '../../words/words.ts';
 
 const causeOf = (
   cause: 'outdated-results' | 'lost-results',
@@ -24,11 +25,12 @@ export const readOutdated = async (
   if (!job.hasLedger()) return [];
   const states = await readItemStates(job, output);
   const lost = states.lostText();
+  const earlier = (await outdatedBefore(job.directory)).filter(({ isDoubt }) => isDoubt !== true);
   return [
     ...(lost === null ? [] : [causeOf('lost-results', lost)]),
     ...states.changes().map((change) => causeOf('outdated-results', changeText(change))),
-    ...(await outdatedBefore(job.directory)).map((text) => ({
-      ...causeOf('outdated-results', text),
+    ...earlier.map(({ text }) => ({
+      ...causeOf('outdated-results', printable(text)),
       remedy: 'Run the steps again in their order, with --rerun changed.',
     })),
   ];

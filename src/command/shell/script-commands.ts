@@ -47,7 +47,7 @@ const below = (directory: string, word: string): string => {
   return `${option}${isAbsolute(directory) ? '' : './'}${join(directory, path)}`;
 };
 
-const inDirectory = (
+export const inDirectory = (
   directory: string,
   { words, reads, writes }: ScriptCommand,
 ): ScriptCommand => ({
@@ -79,18 +79,18 @@ export function* scriptCommands(
       const [first = '', next = EXPANDED] = values.filter((value) => !value.startsWith('-'));
       const [, name, text] = /^(\w+)=(.*)$/s.exec(first === 'export' ? next : first) ?? [];
       if (name !== undefined && text !== undefined) assigned.set(name, text);
-      if (first === 'cd' || first === 'pushd') {
-        if (RETURNS.test(script)) left.add(directory);
-        directory = isAbsolute(next) ? next : join(directory, next);
-      }
       const targetsOf = (operators: RegExp): string[] =>
         command.redirections
           .filter(({ operator }) => operators.test(operator))
           .map(({ target }) => valueOf(target, variable));
-      const found = { words: values, reads: targetsOf(/^<$/), writes: targetsOf(/>/) };
+      const found = { words: values, reads: targetsOf(/^<$/), writes: targetsOf(/>(?!&)/) };
       yield inDirectory(directory, found);
       for (const other of left) yield { ...inDirectory(other, found), isGuess: true };
       yield* scriptCommands(values, environment, directory);
+      if (first === 'cd' || first === 'pushd') {
+        if (RETURNS.test(script)) left.add(directory);
+        directory = isAbsolute(next) ? next : join(directory, next);
+      }
     }
   }
 }

@@ -4,15 +4,18 @@
  * may have other ones than the job.
  */
 import { hashFile } from '../../fs/content.ts';
-import { namedFileNow } from '../../inputs/named-files.ts';
+import { declaredByAttempts } from '../../command/declared-paths.ts';
+import { PathComparison } from '../../inputs/path-states.ts';
+import type { Doubts } from '../../records/items/doubts.ts';
 import { finishedState, type FinishedState } from '../../ledger/rules/finished.ts';
 import { shardOf, type ShardState } from '../../ledger/rules/ledger.ts';
 import { jobRoundOf, type RoundRequest } from '../../ledger/rules/rounds.ts';
-import { changesIn, countsOf, type Change } from '../../ledger/rules/summary.ts';
+import { changesIn, countsOf, doubtsIn, type Change } from '../../ledger/rules/summary.ts';
 import { finishedItems, lostText } from '../../ledger/selection/lost-items.ts';
 import { readAllRounds } from '../../ledger/selection/rounds.ts';
 import { isMarked, readVerdicts } from '../../ledger/selection/verdicts.ts';
 import type { LostAttempts } from '../../ports/store.ts';
+import { ABSENT_PROGRAM } from '../../records/items/item.ts';
 import { isWorkerCommand } from '../../records/items/python-call.ts';
 import type { Program } from '../../records/record-kinds.ts';
 import type { JobReader } from '../open.ts';
@@ -37,11 +40,13 @@ export interface ItemStates {
   readonly losses: LostAttempts;
   /** The outdated items of the selection, by kind of change. */
   readonly changes: () => Change[];
+  readonly doubts: () => Doubts;
   /** Names the lost items of the selection, if it has any. */
   readonly lostText: () => string | null;
 }
 
 const programNow = async (program: Program, path: string): Promise<Program> => {
+  if (program.sha256 === ABSENT_PROGRAM) return program;
   const found = await hashFile(path, { maxBytes: Number.MAX_SAFE_INTEGER, follow: true });
   return found.kind === 'content' ? { ...program, sha256: found.sha256 } : program;
 };
@@ -104,7 +109,8 @@ export const readItemStates = async (
   const { states, shards } = await job.ledger();
   const verdicts = await readVerdicts(ports, states, {
     rounds,
-    namedFile: (name) => namedFileNow(pathOf(name)),
+    declared: declaredByAttempts(rounds),
+    differing: new PathComparison(pathOf).differing,
   });
   for (const call of await readCallVerdicts(output, states)) verdicts.set(...call);
   const losses = await findLosses(job, states, { output, extendsIndex });
@@ -122,6 +128,7 @@ export const readItemStates = async (
     mayDiffer: round.changes.size + verdicts.size + losses.size > 0,
     losses,
     changes: () => changesIn(states, round, verdicts),
+    doubts: () => doubtsIn(states, verdicts),
     lostText: () => lostText(ports, states, losses),
   };
 };
@@ -153,6 +160,7 @@ export const stateMarker = async (
   { output, listing }: { readonly output: string; readonly listing: Listing },
   /** Why the steps before the job make its current results outdated. */
   earlier?: string,
+  onDoubts?: (doubts: Doubts) => void,
 ): Promise<((row: ItemResult) => ItemResult) | null> => {
   if (job === null) return null;
   const attempts = earlier === undefined ? listing.parts.digests?.attempts : undefined;
@@ -160,6 +168,7 @@ export const stateMarker = async (
   const isLarge = countsOf((await job.ledger()).states).done >= INDEXED_ITEMS_MIN;
   const extendsIndex = isLarge && statSync(job.directory.root).uid === process.geteuid?.();
   const states = await readItemStates(job, output, { extendsIndex });
+  onDoubts?.(states.doubts());
   if (!states.mayDiffer && earlier === undefined) return null;
   return (row) => {
     const found = row.status === 'done' ? states.of(row.item) : null;

@@ -1,11 +1,12 @@
 /** Counts and lists over the states of several shards. */
 import { createHash } from 'node:crypto';
-import type { ShardState } from './ledger.ts';
+import { shardOf, type ShardState } from './ledger.ts';
 import type { CommandChange, JobRound } from './rounds.ts';
-import { isSelected } from './selection.ts';
+import { hasResult, isSelected } from './selection.ts';
 import { editedFor, type Verdicts } from './versions.ts';
 import { compareNames } from '../../words/name-order.ts';
 import type { LedgerCounts, CommittingItem } from '../../records/items/item.ts';
+import type { Doubts } from '../../records/items/doubts.ts';
 import { placeOf } from '../../records/items/values.ts';
 
 /** Omits the count that only masters need. */
@@ -79,6 +80,24 @@ export const changesIn = (
     { before: changes.get(latest)?.before ?? '', edited: [], finished, commands: commands.size },
     { before: rounds.at(-1)?.command ?? '', edited, finished: ofEdits.finished, commands: 1 },
   ].filter((change) => change.finished > 0);
+};
+
+/** The doubts about the results of the selection. */
+export const doubtsIn = (states: readonly ShardState[], ...all: readonly Verdicts[]): Doubts => {
+  const found = { doubted: new Set<string>(), unlisted: new Set<string>() };
+  for (const [item, verdict] of all.flatMap((verdicts) => [...verdicts])) {
+    const { items, selection = 0 } = states[shardOf(item, states.length)] ?? {};
+    const state = items?.get(item);
+    if (state?.grants !== verdict.token || !hasResult(state) || !isSelected(state, selection))
+      continue;
+    for (const kind of ['doubted', 'unlisted'] as const)
+      for (const name of verdict[kind] ?? []) found[kind].add(name);
+  }
+  const { doubted, unlisted } = found;
+  return {
+    doubted: [...doubted].toSorted(compareNames),
+    unlisted: [...unlisted].toSorted(compareNames),
+  };
 };
 
 /** The lowest input position (parameter "#") among the open items, or Infinity. */

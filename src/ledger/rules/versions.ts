@@ -1,26 +1,22 @@
 /**
- * Whether a finished item is outdated, if its attempt says more than its round does: that it ran
- * another version of a program, which files it named, or that its input changed meanwhile.
+ * The rule for what has changed (docs/reference/identity.md): flockstep compares every path that an
+ * item's line names, and never takes a change for output without saying so.
  *
- * The entries of `namedFiles` for a word of the command say what happened while the command ran:
- *
- *   a stamp                        the file stayed as it was
- *   a written stamp                it was made, or appended to
- *   a stamp and a written stamp    it was rewritten, by the command or by the user
+ * An attempt records each path as it was before its command, or says that it was `created` or
+ * `changed` while the command ran. Who has written it is unknown, so the other attempts decide.
  */
+import type { Doubts } from '../../records/items/doubts.ts';
 import {
+  ABSENT_PROGRAM,
   SETUP_PROGRAM,
-  type AttemptResult,
+  type ComparedPath,
   type ItemState,
-  type NamedFile,
 } from '../../records/items/item.ts';
-import { matchesStamp } from '../../records/items/stamp.ts';
 import type { Program } from '../../records/record-kinds.ts';
-import { escapeRawBytes } from '../../words/bytes.ts';
-import { valuesOf } from '../../records/items/values.ts';
+import { isAtOrBelow } from '../../words/paths.ts';
 
 /** It replaces what the round says about the attempt with this token. */
-export interface Verdict {
+export interface Verdict extends Partial<Doubts> {
   readonly token: number;
   /** The programs and files that differ now. Empty if the result is up to date. */
   readonly edited: readonly string[];
@@ -29,114 +25,100 @@ export interface Verdict {
 /** The verdict on each item. */
 export type Verdicts = ReadonlyMap<string, Verdict>;
 
-export interface Present {
-  readonly programs: readonly Program[];
-  /** Null if this host does not see such a file. */
-  readonly namedFile: (name: string) => NamedFile | null;
-  readonly uses: FileUses;
-}
+/** The paths as they would have been recorded if the line had declared these, which it does now. */
+export const withDeclared = (
+  paths: readonly ComparedPath[],
+  declared: readonly string[],
+): readonly ComparedPath[] =>
+  paths.map((path) => {
+    const { name, place } = path;
+    const isOutput = (each: string): boolean =>
+      isAtOrBelow(name, each) || (place === undefined && isAtOrBelow(each, name));
+    if (!declared.some(isOutput)) return path;
+    return { name, ...(place !== undefined && { place }), during: 'created' };
+  });
 
-export const hasVersions = ({ programs, namedFiles, inputChanged }: AttemptResult): boolean =>
-  (programs ?? namedFiles ?? inputChanged) !== undefined;
-
-/** A file that is gone does not count as edited, because the item could only fail without it. */
-export const isEdited = (file: NamedFile, { namedFile }: Pick<Present, 'namedFile'>): boolean => {
-  const now = namedFile(file.name) ?? file;
-  return !matchesStamp(file, now);
-};
-
-const isValue = ({ name }: NamedFile, { parameters }: AttemptResult): boolean =>
-  valuesOf(parameters).some(({ value }) => value === name);
-
-const writtenCount = ({ namedFiles = [] }: AttemptResult): number =>
-  namedFiles.filter(({ written }) => written === true).length;
-
-/** The files of a command's values that were not there when it ended. */
-export const appearedSince = (result: AttemptResult, { namedFile }: Present): string[] =>
-  valuesOf(result.parameters)
-    .filter(({ value }) => result.namedFiles?.some(({ name }) => name === value) !== true)
-    .flatMap(({ value }) => (namedFile(value) === null ? [] : escapeRawBytes(value)));
-
-/** Such a file stays an output for good, so names such as `held_out.csv` must not match. */
-const COMMON_LOG = /(?:^|[/._-])(?:log|err)(?:\.txt)?$/i;
-
-/** Tells the outputs of a job from its inputs, by what all its attempts have recorded. */
-export class FileUses {
-  private readonly unchanged = new Set<string>();
-  private readonly made = new Set<string>();
-  /** The files that are as a command has left them, and those among them that it has not rewritten. */
+/** Judges the paths of a job. Call `noteWrites` for all attempts, then `noteReads`, and then `judge`. */
+export class PathRule {
+  private readonly created = new Set<string>();
+  private readonly createdPlaces = new Set<string>();
+  /** The paths that the last attempt of an item has written, each with up to two items that name it. */
+  private readonly written = new Map<string, Set<string> | null>();
+  /** Those among them that are still as such an attempt has left them. */
   private readonly asLeft = new Set<string>();
-  private readonly asMade = new Set<string>();
-  /** How many attempts have written each file, and the fewest files that a result has written. */
-  private readonly writers = new Map<string, number>();
-  private fewestWritten = Infinity;
+  private readonly placesLeftAlone = new Set<string>();
 
-  /** Only a result of the present command `showsInputs`: any other attempt may have left an output alone. */
-  note(result: AttemptResult, present: Pick<Present, 'namedFile'>, showsInputs: boolean): void {
-    const { namedFiles = [] } = result;
-    if (showsInputs) this.fewestWritten = Math.min(this.fewestWritten, writtenCount(result));
-    for (const [at, file] of namedFiles.entries()) {
-      const { name, written = false } = file;
-      const isRewritten = namedFiles[written ? at - 1 : at + 1]?.name === name;
-      const isAsLeft = written && !isEdited(file, present);
-      if (written) this.writers.set(name, (this.writers.get(name) ?? 0) + 1);
-      if (isAsLeft) this.asLeft.add(name);
-      if (isRewritten || isValue(file, result)) continue;
-      if (written) this.made.add(name);
-      else if (showsInputs) this.unchanged.add(name);
-      if (isAsLeft) this.asMade.add(name);
+  /** False while no path has changed under a command, so that `noteReads` would decide nothing. */
+  needsReads = false;
+
+  /** `differing` is null if the item has had a later attempt, or has run another command. */
+  noteWrites(paths: readonly ComparedPath[], differing: readonly ComparedPath[] | null): void {
+    for (const path of paths) {
+      const { name, during, place } = path;
+      if (during === 'created') this.created.add(name);
+      if (during === undefined || differing === null) continue;
+      if (during === 'created' && place !== undefined) this.createdPlaces.add(place);
+      if (during === 'changed' && !differing.includes(path)) this.asLeft.add(name);
+      this.needsReads ||= during === 'changed';
+      this.written.set(name, null);
     }
   }
 
-  /**
-   * An item that has written the file of a value accepts what other items have written to it since.
-   * A word's file that some command has left unchanged is an input, unless it has grown like a log.
-   * If it also has the name of a log, it may since have grown by another job or a killed command.
-   * A file that was rewritten only once is an input if other items write fewer: the user has corrected it.
-   */
-  isOutput(file: NamedFile, result: AttemptResult): boolean {
-    const { name, written = false } = file;
-    const isRewritten =
-      result.namedFiles?.some((each) => each !== file && each.name === name) === true;
-    if (isRewritten && this.writers.get(name) === 1 && writtenCount(result) > this.fewestWritten)
-      return false;
-    if (isValue(file, result)) return (written || isRewritten) && this.asLeft.has(name);
-    if (this.made.has(name) && COMMON_LOG.test(name)) return true;
-    if (this.unchanged.has(name)) return this.asMade.has(name);
-    return this.made.has(name) || this.asLeft.has(name);
+  /** Takes the last attempt of each item that has run the present command. */
+  noteReads(item: string, paths: readonly ComparedPath[], isDone: boolean): void {
+    for (const { name, during, place, file } of paths) {
+      const items = this.written.get(name);
+      if (items === null) this.written.set(name, new Set([item]));
+      else if (items?.size === 1) items.add(item);
+      const isLeftAlone = isDone && file !== undefined && during === undefined;
+      if (isLeftAlone && place !== undefined && !this.created.has(name))
+        this.placesLeftAlone.add(place);
+    }
+  }
+
+  /** Null if the path is as it was, or is output. */
+  judge(path: ComparedPath, differs: boolean): keyof Doubts | 'edited' | null {
+    const { name, during, place, directory } = path;
+    const namers = this.written.get(name);
+    const isWritten = namers !== undefined;
+    const isOwn = place !== undefined && (namers?.size ?? 1) === 1;
+    if (during === 'created') return null;
+    if (directory !== undefined) {
+      if (isWritten && !isOwn && this.isCreated(name)) return null;
+      if (directory.unlisted === true) return this.isCreated(name) ? null : 'unlisted';
+      // The files that have changed in the directory of an item have entries of their own.
+      if (isWritten && !isOwn) return differs || place === undefined ? 'doubted' : null;
+      return differs ? 'edited' : null;
+    }
+    const isNew = path.file === undefined && during === undefined;
+    if ((isWritten || isNew) && this.isCreated(name)) return null;
+    if (during === undefined) return !differs ? null : this.asLeft.has(name) ? 'doubted' : 'edited';
+    if (isOwn && this.placesLeftAlone.has(place)) return 'edited';
+    // The attempt that has created it may have been killed, and so has no record.
+    if (isOwn && this.createdPlaces.has(place)) return null;
+    if (!this.asLeft.has(name)) return 'edited';
+    return path.isOfEarlierRelease === true ? null : 'doubted';
+  }
+
+  private isCreated(name: string): boolean {
+    const slash = name.lastIndexOf('/');
+    return this.created.has(name) || (slash > 0 && this.isCreated(name.slice(0, slash)));
   }
 }
 
 /**
  * If two entries of `run` have one name, the later counts. A program that only one side has does
  * not count as edited, because the command may have written it or a release may not have found it.
- * The exception is a setup that is no longer given.
+ * Neither does one that is gone. The exception is a setup that is no longer given.
  */
 export const editedPrograms = (run: readonly Program[], present: readonly Program[]): string[] => {
   const digests = new Map(run.map(({ name, sha256 }) => [name, sha256]));
   const lacksSetup =
     digests.has(SETUP_PROGRAM) && !present.some(({ name }) => name === SETUP_PROGRAM);
   return present
-    .filter(({ name, sha256 }) => (digests.get(name) ?? sha256) !== sha256)
+    .filter(({ name, sha256 }) => ![digests.get(name) ?? sha256, ABSENT_PROGRAM].includes(sha256))
     .map(({ name }) => name)
     .concat(lacksSetup ? [SETUP_PROGRAM] : []);
-};
-
-/** `ofRound` are the programs of the attempt's round. */
-export const editedSince = (
-  result: AttemptResult,
-  ofRound: readonly Program[],
-  present: Present,
-): string[] => {
-  const { programs = [], namedFiles = [], inputChanged, name: input = 'an input' } = result;
-  const files = namedFiles.filter(
-    (file) => isEdited(file, present) && !present.uses.isOutput(file, result),
-  );
-  return [
-    ...editedPrograms([...ofRound, ...programs], present.programs),
-    ...new Set(files.map(({ name }) => name)),
-    ...(inputChanged === true ? [input] : []),
-  ].map((name) => escapeRawBytes(name));
 };
 
 /** Undefined if the round decides. */

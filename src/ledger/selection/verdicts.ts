@@ -6,110 +6,166 @@
  */
 import { pacer } from '../../ports/pacer.ts';
 import { withRetry } from '../../ports/retry-policy.ts';
+import type { PathsNow } from '../../ports/inputs.ts';
+import { capabilityMark } from '../../records/capabilities.ts';
 import { layout } from '../../records/layout.ts';
+import { pathsOf } from '../../records/legacy/named-files.ts';
 import { upgradeRounds } from '../../records/legacy/rounds.ts';
-import type { NamedFile } from '../../records/items/item.ts';
+import type { AttemptResult, ComparedPath } from '../../records/items/item.ts';
 import type { Program } from '../../records/record-kinds.ts';
+import { escapeRawBytes } from '../../words/bytes.ts';
+import { isAtOrBelow, tidy } from '../../words/paths.ts';
 import { searchEnded, type FoundEnding } from '../ended-items.ts';
 import type { ShardState } from '../rules/ledger.ts';
 import type { RoundRequest } from '../rules/rounds.ts';
-import {
-  appearedSince,
-  editedPrograms,
-  editedSince,
-  FileUses,
-  hasVersions,
-  isEdited,
-  type Present,
-  type Verdict,
-} from '../rules/versions.ts';
+import { editedPrograms, PathRule, withDeclared, type Verdict } from '../rules/versions.ts';
 import type { LedgerPorts } from '../types.ts';
 
 type Ports = Pick<LedgerPorts, 'directory' | 'clock' | 'log'>;
 
-export interface Comparison {
+export interface Comparison extends PathsNow {
   /** All rounds of the job. The last one has the present command and programs. */
   readonly rounds: readonly RoundRequest[];
-  readonly namedFile: Present['namedFile'];
+  /** What `--makes` now declares for the item of an attempt. */
+  readonly declared: ((result: AttemptResult, item: string) => { path: string }[]) | null;
   /** The programs after `--setup`. Default: those of the last round. */
   readonly programs?: readonly Program[] | undefined;
   /** For each shard, the last transaction whose endings count. Default: all that were read. */
   readonly until?: readonly number[];
 }
 
-/** Rows of a table often share a file, such as a reference. */
-const FILES_REMEMBERED = 4096;
+/** `doubts` says that a path has changed while a command ran, or was too large. */
+export type Mark = 'versions' | 'doubts';
+
+/** The results whose files are compared at the same time. */
+const BATCH = 32;
 
 export const markVersions = async (
   { directory }: Pick<Ports, 'directory'>,
   epoch: string,
-): Promise<void> => withRetry(directory, () => directory.makeDirectory(layout.versionsMark(epoch)));
+  kind: Mark,
+): Promise<void> =>
+  withRetry(directory, async () => {
+    if (kind === 'versions') await directory.makeDirectory(capabilityMark('compared-paths'));
+    await directory.makeDirectory(layout[`${kind}Mark`](epoch));
+  });
 
-export const isMarked = async ({ directory }: Ports, epoch: string): Promise<boolean> => {
+export const isMarked = async (
+  { directory }: Ports,
+  epoch: string,
+  kind: Mark = 'versions',
+): Promise<boolean> => {
   const folder = layout.rounds(epoch);
   const names = (await withRetry(directory, () => directory.listFresh(folder))) ?? [];
-  return names.some((name) => `${folder}/${name}` === layout.versionsMark(epoch));
+  return names.some((name) => `${folder}/${name}` === layout[`${kind}Mark`](epoch));
 };
 
-const remembering = (look: Present['namedFile']): Present['namedFile'] => {
-  const known = new Map<string, NamedFile | null>();
-  return (name) => {
-    if (known.size === FILES_REMEMBERED) known.clear();
-    if (!known.has(name)) known.set(name, look(name));
-    return known.get(name) ?? null;
-  };
-};
-
-/** Has only the items for which the round alone would decide wrongly, or name too few files. */
-export const readVerdicts = async (
+/** `visit` may get an ending twice. */
+export const visitEndings = async (
   ports: Ports,
   states: readonly ShardState[],
-  { rounds: stored, namedFile, programs, until = states.map(({ number }) => number) }: Comparison,
-): Promise<Map<string, Verdict>> => {
-  const verdicts = new Map<string, Verdict>();
-  const rounds = upgradeRounds(stored);
-  const [first] = states;
-  const last = rounds.at(-1);
-  if (first === undefined || last === undefined || until.every((number) => number === 0))
-    return verdicts;
-  const present = {
-    programs: programs ?? last.programs,
-    namedFile: remembering(namedFile),
-    uses: new FileUses(),
-  };
-  const isRebuilt = editedPrograms(last.programs, present.programs).length > 0;
-  if (!isRebuilt && !(await isMarked(ports, first.epoch))) return verdicts;
-  /** These wait until `uses` is complete. */
-  const deferred: (() => void)[] = [];
-  const judge = ({ ending: { item, token, result }, state }: FoundEnding): void => {
-    const round = rounds[(state?.round ?? 0) - 1];
-    present.uses.note(result, present, state?.phase === 'done' && round?.sha256 === last.sha256);
-    if (state === null || round?.sha256 !== last.sha256) return;
-    const decide = (): void => {
-      const edited = editedSince(result, round.programs, present);
-      const hasFailed =
-        state.phase === 'failed' && state.cancelled !== true && result.exitStatus !== null;
-      if (hasFailed) edited.push(...appearedSince(result, present));
-      if (edited.length > 0 || isRebuilt || result.programs !== undefined)
-        verdicts.set(item, { token, edited });
-    };
-    if (result.namedFiles?.some((file) => isEdited(file, present)) === true) deferred.push(decide);
-    else decide();
-  };
+  until: readonly number[],
+  visit: (found: FoundEnding, paths: readonly ComparedPath[]) => Promise<void> | void,
+): Promise<void> => {
   const pace = pacer(ports.clock);
-  for (const state of states)
+  for (const shard of states)
     await withRetry(ports.directory, async () => {
-      const all = searchEnded(ports.directory, state, {
-        until: until[state.shard] ?? 0,
+      const all = searchEnded(ports.directory, shard, {
+        until: until[shard.shard] ?? 0,
         checksAll: true,
         onDamage: ({ message }) => ports.log.warn({}, message),
       });
       for (const found of all) {
-        if (isRebuilt || hasVersions(found.ending.result) || found.state?.phase === 'failed')
-          judge(found);
+        const { ending, state } = found;
+        const hasFailed =
+          state?.phase === 'failed' &&
+          state.cancelled !== true &&
+          ending.result.exitStatus !== null;
+        await visit(found, pathsOf(ending.result, hasFailed));
         await pace();
       }
     });
-  for (const decide of deferred) decide();
+};
+
+/** An attempt whose verdict needs what the others have recorded. */
+interface Open extends Verdict {
+  readonly isDone: boolean;
+  readonly differing: readonly ComparedPath[];
+  /** The other paths that the rule may have something to say about. */
+  readonly same: readonly ComparedPath[];
+}
+
+const verdictOn = (rule: PathRule, { token, isDone, differing, same, ...open }: Open): Verdict => {
+  const names = { edited: new Set(open.edited), doubted: new Set(), unlisted: new Set() } as Record<
+    'edited' | 'doubted' | 'unlisted',
+    Set<string>
+  >;
+  for (const path of [...differing, ...same]) {
+    const kind = rule.judge(path, differing.includes(path));
+    if (kind === 'edited' || (kind !== null && isDone)) names[kind].add(escapeRawBytes(path.name));
+  }
+  const { edited, doubted, unlisted } = names;
+  return { token, edited: [...edited], doubted: [...doubted], unlisted: [...unlisted] };
+};
+
+/** Has only the items for which the round alone would decide wrongly, or say too little. */
+export const readVerdicts = async (
+  ports: Ports,
+  states: readonly ShardState[],
+  { until = states.map(({ number }) => number), ...now }: Comparison,
+): Promise<Map<string, Verdict>> => {
+  const verdicts = new Map<string, Verdict>();
+  const rounds = upgradeRounds(now.rounds);
+  const [first] = states;
+  const last = rounds.at(-1);
+  if (first === undefined || last === undefined || until.every((number) => number === 0))
+    return verdicts;
+  const { programs = last.programs } = now;
+  const isRebuilt = editedPrograms(last.programs, programs).length > 0;
+  if (!isRebuilt && !(await isMarked(ports, first.epoch))) return verdicts;
+  const rule = new PathRule();
+  const open = new Map<string, Open>();
+  const roundOf = ({ state }: FoundEnding): typeof last | null => {
+    const round = rounds[(state?.round ?? 0) - 1];
+    return round?.sha256 === last.sha256 ? round : null;
+  };
+  const compare = async (found: FoundEnding, recorded: readonly ComparedPath[]): Promise<void> => {
+    const { item, token, result } = found.ending;
+    const round = roundOf(found);
+    if (round === null) return rule.noteWrites(recorded, null);
+    const declared = now.declared?.(result, item).map(({ path }) => tidy(path)) ?? [];
+    const paths = withDeclared(recorded, declared);
+    const differing = (await now.differing(paths)).filter(
+      ({ name }) => !declared.some((path) => isAtOrBelow(name, path)),
+    );
+    rule.noteWrites(paths, differing);
+    const edited = editedPrograms([...round.programs, ...(result.programs ?? [])], programs)
+      .concat(result.inputChanged === true ? [result.name ?? 'an input'] : [])
+      .map((name) => escapeRawBytes(name));
+    if (edited.length > 0 || isRebuilt || result.programs !== undefined)
+      verdicts.set(item, { token, edited });
+    const same = paths.filter(
+      (path) =>
+        (path.during === 'changed' || path.directory?.unlisted === true) &&
+        !differing.includes(path),
+    );
+    if (differing.length + same.length > 0)
+      open.set(item, { token, edited, differing, same, isDone: found.state?.phase !== 'failed' });
+  };
+  const batch: Promise<void>[] = [];
+  await visitEndings(ports, states, until, async (...given) => {
+    if (batch.push(compare(...given)) === BATCH) await Promise.all(batch.splice(0));
+  });
+  await Promise.all(batch);
+  if (open.size > 0 && rule.needsReads)
+    await visitEndings(ports, states, until, (found, paths) => {
+      if (roundOf(found) !== null)
+        rule.noteReads(found.ending.item, paths, found.state?.phase !== 'failed');
+    });
+  for (const [item, attempt] of open) {
+    const verdict = verdictOn(rule, attempt);
+    const { edited, doubted = [], unlisted = [] } = verdict;
+    if (edited.length + doubted.length + unlisted.length > 0) verdicts.set(item, verdict);
+  }
   return verdicts;
 };

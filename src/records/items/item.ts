@@ -26,11 +26,22 @@ export type Delay = NonNullable<OperationOf<'fail'>['delay']>;
 
 export type NamedFile = NonNullable<AttemptResult['namedFiles']>[number];
 
+/** records/legacy/named-files.ts sets the flag, which is never stored. */
+export type ComparedPath = NonNullable<AttemptResult['paths']>[number] & {
+  readonly isOfEarlierRelease?: true;
+};
+
 /** What an attempt has run on, beyond what its round and its item say. */
-export type AttemptVersions = Pick<AttemptResult, 'programs' | 'namedFiles' | 'inputChanged'>;
+export type AttemptVersions = Pick<
+  AttemptResult,
+  'programs' | 'namedFiles' | 'paths' | 'inputChanged'
+>;
 
 /** The digest of a program that changed while a command ran. It equals that of no content. */
 export const UNKNOWN_VERSION = '0'.repeat(64);
+
+/** The digest of a program that is not in PATH. */
+export const ABSENT_PROGRAM = 'f'.repeat(64);
 
 /** The name under which the digest of the text of `--setup` stands among the programs. */
 export const SETUP_PROGRAM = '--setup';

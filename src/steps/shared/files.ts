@@ -7,6 +7,7 @@ import { freshInputStatus, identityKey, isUnchanged, stampOf } from '../../fs/fi
 import { statInput } from '../../fs/input-calls.ts';
 import { listEntries, yieldIfDue } from '../../fs/listing.ts';
 import { overlapping } from '../../inputs/files/overlapping-reads.ts';
+import { IGNORED } from '../../inputs/path-states.ts';
 import { errnoOf, storeError } from '../../records/errors.ts';
 import { isOfFileSystem } from '../../records/file-failure.ts';
 import { matchesStamp, type Stamp } from '../../records/items/stamp.ts';
@@ -21,9 +22,6 @@ export interface SharedFile {
   sha256?: string;
 }
 
-/** Programs and file systems change these while the directory is only read. */
-const IGNORED =
-  /^(?:__pycache__|\.(?:git|snapshot|DS_Store|.+\.swp|(?:nfs|fuse_hidden)[0-9a-f]+))$/;
 const COMPANIONS_MAX = 32;
 
 /** What the user may not read, no command can. A failing file system says nothing about the files. */

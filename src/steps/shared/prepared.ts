@@ -8,6 +8,7 @@
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { withText } from '../../records/shared-names.ts';
 import type { LaidOut } from '../../ports/inputs.ts';
 import { realRandom } from '../../process/random.ts';
 import { StageLayout } from '../../records/output-layout.ts';
@@ -126,13 +127,13 @@ export class PreparedShared {
       const added = (looks += 1) === 2 ? await firstAdded(path, files) : null;
       if (added !== null)
         this.run.warn(
-          `${escapeRawBytes(join(given, added))} (--with ${name}) was added during the run, ` +
+          `${escapeRawBytes(join(given, added))} (${withText(name)}) was added during the run, ` +
             'so the next run repeats every item; make such files first',
         );
       const changed = await firstChanged(path, files);
       if (changed === null) return null;
       const file = escapeRawBytes(join(given, changed));
-      return `${file} (--with ${name}) has changed since the run began; run the line again`;
+      return `${file} (${withText(name)}) has changed since the run began; run the line again`;
     };
     return { name, path, prefix: [], look };
   }

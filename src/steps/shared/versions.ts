@@ -55,7 +55,8 @@ export const withTag = (input: FoundInput, tag: string, job: EnteredJob | null):
 
 /**
  * An unchanged file is finished only if it has run with the present versions. The keys do not show
- * that a large file was never hashed, so such a file is identified anew.
+ * that a large file was never hashed, so such a file is identified anew. Only the search for the
+ * original of a copy, which has no inode, finds it.
  */
 export const jobWithTag = (job: EnteredJob, tagNow: () => string | null): EnteredJob => ({
   ...job,
@@ -63,7 +64,8 @@ export const jobWithTag = (job: EnteredJob, tagNow: () => string | null): Entere
     ...job.files,
     versionsOf: (identity, now) => {
       const tag = tagNow();
-      if (tag === null || now.bytes > HASHED_BYTES_MAX) return [];
+      const isOfCopy = now.inode === undefined;
+      if (tag === null || (now.bytes > HASHED_BYTES_MAX && !isOfCopy)) return [];
       const versions = job.files?.versionsOf(identity, now) ?? [];
       return versions.filter(({ id, isFinished }) => !isFinished || id.endsWith(tag));
     },

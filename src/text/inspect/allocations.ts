@@ -1,4 +1,5 @@
 /** Describes the records of `submit`. */
+import { isUnnamed } from '../../records/shared-names.ts';
 import type {
   AllocationEnd,
   Queue,
@@ -42,7 +43,7 @@ export const describeStep = ({ from, with: shared = [], end }: PipelineStep): De
   headline: `reads ${plural(from.length, 'job')}`,
   facts: [
     ...from.map(({ name }) => fact('from', name)),
-    ...shared.map(({ name, given }) => fact('with', `${name}=${given}`)),
+    ...shared.map(({ name, given }) => fact('with', isUnnamed(name) ? given : `${name}=${given}`)),
     ...(end?.problems ?? []).map(({ kind, text }) => fact(kind, text)),
   ],
 });

@@ -9,7 +9,7 @@
 import { hash } from 'node:crypto';
 import { statSync } from 'node:fs';
 import { basename } from 'node:path';
-import { SETUP_PROGRAM } from '../../records/items/item.ts';
+import { ABSENT_PROGRAM, SETUP_PROGRAM } from '../../records/items/item.ts';
 import { hashFile } from '../../fs/content.ts';
 import { pooledInputCalls } from '../../fs/input-calls.ts';
 import type { Program } from '../../records/record-kinds.ts';
@@ -28,7 +28,11 @@ const PROGRAMS_MAX = 64;
 const WORDS_MAX = 1024;
 const WORD_BYTES_MAX = 4095;
 const SEPARATORS = /[\s;&|()<>'"`=]+/;
-const SCRIPT_EXTENSION = /\.(?:sh|bash|zsh|py|r|pl|rb|[cm]?[jt]s|jl|lua|awk|tcl|php|jar|m)$/i;
+const PROGRAM_NAME = /^\w[\w.+-]*$/;
+const OF_SHELL =
+  /^(?:cd|exit|export|set|unset|shift|read|eval|exec|for|case|esac|trap|wait|source|return|local|break|continue|command|umask|ulimit|pushd|popd|module)$/;
+export const SCRIPT_EXTENSION =
+  /\.(?:sh|bash|zsh|py|r|pl|rb|[cm]?[jt]s|jl|lua|awk|tcl|php|jar|m)$/i;
 
 const isRegularFile = (path: string): boolean => {
   try {
@@ -59,18 +63,20 @@ const beginsAsProgram = async (path: string): Promise<boolean> => {
 const programAt = async (
   word: string,
   path: string | undefined,
-  { isRun, isScript }: { isRun: boolean; isScript: boolean },
+  { isRun, isScript, isElsewhere }: Record<'isRun' | 'isScript' | 'isElsewhere', boolean>,
 ): Promise<string | null> => {
   renewName(bytesOfText(word));
+  if (isElsewhere && word.includes('/')) return null;
   const { file } = locateProgram(word, path);
   if (file !== null && (isRun || !word.includes('/'))) return file;
-  if (!isRegularFile(word)) return null;
+  if (isElsewhere || !isRegularFile(word)) return null;
   return isScript || SCRIPT_EXTENSION.test(word) || (await beginsAsProgram(word)) ? word : null;
 };
 
 const filesIn = async (
   command: readonly string[],
   environment: Environment,
+  workdir: string | undefined,
 ): Promise<Map<string, string>> => {
   const files = new Map<string, string>();
   const split = command.flatMap((argument) => [
@@ -80,7 +86,10 @@ const filesIn = async (
     let awaitsScript = false;
     for (const [index, word] of words.slice(0, WORDS_MAX).entries()) {
       if (word === '' || word.startsWith('-') || Buffer.byteLength(word) > WORD_BYTES_MAX) continue;
+      // In another directory, such a word is compared like any file of the item.
+      const isElsewhere = workdir !== undefined && word !== command[0] && !word.startsWith('/');
       const how = {
+        isElsewhere,
         isRun: index === 0 || (isSplit && word.startsWith('./')),
         isScript: awaitsScript,
       };
@@ -94,23 +103,33 @@ const filesIn = async (
     }
   };
   await add(split, true);
-  for (const { words } of [...scriptCommands(command, environment)].slice(0, WORDS_MAX))
-    await add(words, false);
+  const commands = [...scriptCommands(command, environment)].slice(0, WORDS_MAX);
+  for (const { words } of commands) await add(words, false);
+  // A pipe hides that its first program is missing.
+  for (const [word = ''] of commands.map(({ words }) => words))
+    if (
+      PROGRAM_NAME.test(word) &&
+      !OF_SHELL.test(word) &&
+      !files.has(word) &&
+      files.size < PROGRAMS_MAX
+    )
+      files.set(word, '');
   return files;
 };
 
 /**
- * Maps each word that names a program to its file. A word that means another file in the environment
+ * Maps each word that names a program to its file, or to '' if PATH lacks it. A word that means another file in the environment
  * `afterSetup` gets a name of its own, so that nobody compares it with the file in the master's PATH.
  */
 export const programFiles = async (
   command: readonly string[],
   afterSetup?: Environment,
+  workdir?: string,
 ): Promise<Map<string, string>> => {
-  const own = await filesIn(command, exactEnvironment());
+  const own = await filesIn(command, exactEnvironment(), workdir);
   if (afterSetup === undefined) return own;
   return new Map(
-    [...(await filesIn(command, afterSetup))].map(([word, file]) => [
+    [...(await filesIn(command, afterSetup, workdir))].map(([word, file]) => [
       file === word || file === own.get(word) ? word : `${word} (from --setup)`,
       file,
     ]),
@@ -122,9 +141,13 @@ export const setupAsProgram = (setup: string | undefined): Program[] =>
   setup === undefined ? [] : [{ name: SETUP_PROGRAM, sha256: hash('sha256', setup) }];
 
 /** Omits programs that cannot be read. */
-export const programsOf = async (command: readonly string[]): Promise<Program[]> => {
+export const programsOf = async (
+  command: readonly string[],
+  workdir?: string,
+): Promise<Program[]> => {
   const programs: Program[] = [];
-  for (const [name, file] of await programFiles(command)) {
+  for (const [name, file] of await programFiles(command, undefined, workdir)) {
+    if (file === '') programs.push({ name, sha256: ABSENT_PROGRAM });
     const found = await hashFile(bytesOfText(file), {
       maxBytes: Number.MAX_SAFE_INTEGER,
       follow: true,

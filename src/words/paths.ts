@@ -1,0 +1,8 @@
+/** Compares paths by their text. */
+
+export const isAtOrBelow = (path: string, directory: string): boolean =>
+  path === directory || path.startsWith(`${directory}/`);
+
+/** One spelling for a path. `..` stays, because it may follow a link. */
+export const tidy = (path: string): string =>
+  path.replaceAll(/\/(?:\.?\/)+/g, '/').replaceAll(/^\.\/(?=.)|(?<=.)\/\.?$/g, '');
