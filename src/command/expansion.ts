@@ -28,6 +28,7 @@ import { inputFileOf, valuesOf, variablesOf } from '../records/items/values.ts';
 import { shortened } from '../words/error-text.ts';
 import { holdsSyntax, limitAgainst, quoted, type Limit, type Place } from './shell/quoting.ts';
 import { bytesOfText, escapeRawBytes, hasRawBytes } from '../words/bytes.ts';
+import { forBaseName } from './base-names.ts';
 import { continuesPath, fromHere, isRelativePath } from './working-directory.ts';
 import {
   parseCommand,
@@ -282,7 +283,9 @@ export const withAbsolutePaths = (values: CommandValues, namesFile: NamesFile): 
 export const textOf = (parts: Argument, values: CommandValues): string =>
   parts
     .map((part) =>
-      typeof part === 'string' ? part : (replacementOf(part.word, values)?.join(' ') ?? part.text),
+      typeof part === 'string'
+        ? part
+        : (replacementOf(part.word, forBaseName(part.word, values))?.join(' ') ?? part.text),
     )
     .join('');
 

@@ -26,6 +26,7 @@ const UNFIT = [
   ...['input', 'each-line', 'table', 'from', 'gather', 'watch', 'feedback', 'once-per-content'],
   ...[
     'makes',
+    'workdir',
     'placeholder',
     'dry-run',
     'accept-exit',

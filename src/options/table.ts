@@ -289,7 +289,7 @@ export const COMMANDS: readonly CommandSpec[] = [
       { line: 'flockstep run --input cases -- ./solve {}', what: 'each file below cases' },
       { line: 'flockstep run -- ./simulate {1} {2} ::: fast slow ::: 1 2 3', what: 'each pair' },
       {
-        line: 'flockstep run -j 4 --each-line commands.txt -- bash -c {}',
+        line: 'flockstep run -j 4 --each-line commands.txt -- bash -o pipefail -c {}',
         what: 'each line is a command',
       },
       {

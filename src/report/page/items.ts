@@ -11,6 +11,8 @@ import { button, el, section, type Child } from './dom.ts';
 import { momentText, timeText } from '../time.ts';
 
 const ROW_PX = 28;
+/** A horizontal scroll bar must not hide the last row. */
+const SCROLLBAR_PX = 20;
 /** Extra rows rendered above and below the visible ones. */
 const OVERSCAN_ROWS = 10;
 /** What fits into the narrowest column of values (page.css). */
@@ -165,7 +167,7 @@ export class ItemTable {
   fit(): void {
     // The height depends on all items and not on the matches, so that searching does not move the
     // page.
-    this.pane.style.maxHeight = `${(this.data.items.names.length + 1) * ROW_PX + 2}px`;
+    this.pane.style.maxHeight = `${(this.data.items.names.length + 1) * ROW_PX + SCROLLBAR_PX}px`;
     this.draw();
     setTimeout(() => this.selection.prepare(), PREPARE_MS);
   }
