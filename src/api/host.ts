@@ -27,6 +27,7 @@ import { LockProcess } from '../fs/locks/lock-process.ts';
 import { mountOf } from '../fs/mount/mount.ts';
 import { openCoordinationDirectory, openOutputDirectory } from '../fs/open.ts';
 import { LocalProbes } from '../fs/mount/probes.ts';
+import { requireLinux } from '../process/platform.ts';
 import { realRandom } from '../process/random.ts';
 import { whyNoRoom } from '../fs/mount/free-space.ts';
 import { filesOf } from '../inputs/values/load.ts';
@@ -202,6 +203,7 @@ export const openQualificationHost = async (
   host: QualificationHostOptions,
   options: GivenQualificationOptions = {},
 ): Promise<ControlPorts> => {
+  requireLinux();
   loadFlock();
   const { create = false, output = null } = host;
   requireUtf8RealPath('--dir', host.dir);
@@ -434,6 +436,7 @@ export const openHost = async (
   /** A pool that does the work instead of commands. */
   pool: WorkerPool | null = null,
 ): Promise<MasterPorts> => {
+  requireLinux();
   const options = masterOptionsOf(given);
   const corpus = await corpusOptions(host, options);
   const { create = false, log = silentLog } = host;

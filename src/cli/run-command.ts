@@ -43,6 +43,7 @@ import { beginReadingLine } from '../terminal/reading-line.ts';
 import { version } from './version.ts';
 import { streams, type Streams } from '../terminal/streams.ts';
 import { mapUncaughtErrors } from '../process/stack-traces.ts';
+import { requireLinux } from '../process/platform.ts';
 import { withStartMark } from '../process/start-marks.ts';
 import { coordinationPathOf } from '../options/settings.ts';
 import { placeholderWarnings } from '../options/placeholders.ts';
@@ -99,6 +100,13 @@ const readsFromOutside = ({ command: { name }, values }: Parsed): boolean =>
 const startsRun = ({ command, values }: Parsed): boolean =>
   ['run', 'master', 'submit'].includes(command.name) && values['dry-run'] !== true;
 
+const NEEDS_LINUX = /^(run|master|explore|submit|agent|qualify|doctor)$/;
+
+/** The `flockstep` command is never the first process itself (pack/launcher.ts), but `node main.js` is. */
+const NO_INIT =
+  'Node is the first process of this container, and cannot reap the processes that commands leave; ' +
+  'start the `flockstep` command instead, or use an init process (docker run --init)';
+
 const codeOf = async (words: readonly string[]): Promise<number> => {
   try {
     if (words.length === 0) {
@@ -116,6 +124,8 @@ const codeOf = async (words: readonly string[]): Promise<number> => {
       return 0;
     }
     const { parsed } = result;
+    if (NEEDS_LINUX.test(parsed.command.name)) requireLinux();
+    if (process.pid === 1 && startsRun(parsed)) printWarning(NO_INIT);
     const warnings = [...unusedOptions(parsed), ...placeholderWarnings(parsed)];
     if (warnings.length > 0 && isFirstWithLine(parsed))
       for (const text of warnings) printWarning(text);

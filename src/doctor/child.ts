@@ -22,7 +22,7 @@ import { resolve } from 'node:path';
 import { boundedText, errnoOf, isFlockstepError, messageOf } from '../records/errors.ts';
 import type { Finding } from '../mounts/findings.ts';
 import { isFuse, mountFindings } from '../mounts/mount-findings.ts';
-import { removeTree } from '../fs/durable.ts';
+import { removeGradually } from '../fs/remove-gradually.ts';
 import { spaceOf } from '../fs/mount/facts.ts';
 import { loadFlock } from '../fs/locks/flock.ts';
 import { witnessBy } from '../fs/locks/lock-witness.ts';
@@ -175,7 +175,7 @@ const cleanUp = async (examiner: Examiner, own: string): Promise<void> => {
   examiner.isStopped = false;
   await examiner.probe('removal', async () => {
     try {
-      await removeTree(own);
+      await removeGradually(own);
     } catch (error) {
       throw new ProbeFailure(messageOf(error), [found('left-behind', own)]);
     }

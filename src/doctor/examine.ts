@@ -8,7 +8,7 @@
  */
 import { FlockstepError, knownCode, messageOf } from '../records/errors.ts';
 import type { Finding } from '../mounts/findings.ts';
-import { removeTree } from '../fs/durable.ts';
+import { removeGradually } from '../fs/remove-gradually.ts';
 import type { MountFacts } from '../fs/mount/mount.ts';
 import { Child, type ChildEnd } from '../process/child.ts';
 import type { DoctorTask } from './child.ts';
@@ -122,7 +122,7 @@ const runChild = async (session: Session, options: ExamineOptions): Promise<Chil
 const removeAfter = async (session: Session): Promise<void> => {
   for (const path of session.createdPaths)
     try {
-      await removeTree(path);
+      await removeGradually(path);
     } catch (error) {
       session.findings.push({ code: 'left-behind', detail: `${path}: ${messageOf(error)}` });
     }

@@ -12,7 +12,6 @@ import {
   fstatSync,
   lstatSync,
   rmdirSync,
-  rmSync,
   statSync,
   unlinkSync,
   writeSync,
@@ -391,15 +390,6 @@ export const renameDurable = async (source: string, target: string): Promise<voi
   }
   await fsyncDirectory(dirname(target));
   if (dirname(source) !== dirname(target)) await fsyncDirectory(dirname(source));
-};
-
-/** Removes a tree, including names that are not UTF-8. Follows no links. The tree may be absent. */
-export const removeTree = async (path: string): Promise<void> => {
-  try {
-    rmSync(path, { recursive: true, force: true });
-  } catch (error) {
-    if (errnoOf(error) !== 'ENOENT') throw storeError('remove', path, error);
-  }
 };
 
 /** rename(2) returns these errnos if a directory cannot replace the target. */

@@ -9,7 +9,16 @@
  * Many masters may open the same empty directory at once. The checks are made only on opening;
  * every user who may write to the directory is trusted.
  */
-import { accessSync, constants, lstatSync, readdirSync, realpathSync, type Stats } from 'node:fs';
+import {
+  accessSync,
+  constants,
+  lstatSync,
+  mkdtempSync,
+  readdirSync,
+  realpathSync,
+  rmdirSync,
+  type Stats,
+} from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { FlockstepError, errnoOf, storeError } from '../records/errors.ts';
 import { isDirectory } from '../records/generated/directory.ts';
@@ -93,6 +102,23 @@ const accessProblem = (path: string): string | null => {
   }
 };
 
+/** Whether a directory that is made with mode 700 in `path` is writable by everybody all the same. */
+const ignoresModes = (path: string): boolean => {
+  try {
+    const probe = mkdtempSync(`${path}/.flockstep-probe-`);
+    const { mode } = lstatSync(probe);
+    rmdirSync(probe);
+    return (mode & 0o002) !== 0;
+  } catch (error) {
+    if (errnoOf(error) === undefined) throw error;
+    return false;
+  }
+};
+
+const MODES_IGNORED =
+  'is writable by everybody, because its mount ignores file modes, as exFAT and the Windows drives ' +
+  'of WSL do; name a directory on a Linux file system, such as one in your home';
+
 /** The most relevant reason why a directory is unusable, or null. */
 export const problemOf = (path: string, status: Stats): string | null => {
   if (status.isSymbolicLink()) return 'is a symbolic link; name the directory itself';
@@ -104,7 +130,9 @@ export const problemOf = (path: string, status: Stats): string | null => {
       'make one of your own, or continue its job in a copy (cp -a)'
     );
   if ((status.mode & 0o002) !== 0)
-    return 'is writable by everybody; run chmod o-w on it, or make a directory inside it';
+    return ignoresModes(path)
+      ? MODES_IGNORED
+      : 'is writable by everybody; run chmod o-w on it, or make a directory inside it';
   return accessProblem(path);
 };
 

@@ -23,6 +23,9 @@ export const QUICK_REMOVAL_BYTES_MAX = 1024 * 1024;
  */
 const ENTERED_PATH_BYTES_MAX = 2048;
 
+/** A listing of a file server may omit names, so a directory that is not empty after it is listed again. */
+const LISTINGS_MAX = 4;
+
 export interface RemovalObserver {
   /** Whether one more name may be removed. */
   take(): boolean;
@@ -49,6 +52,7 @@ export class TreeRemoval {
   readonly #moved: FilePath[] = [];
   /** The paths that each directory probably holds. */
   readonly #expected = new Map<FilePath, string[]>();
+  #failures = 0;
 
   constructor(root: FilePath, observer: RemovalObserver, expected: readonly string[] = []) {
     for (const path of expected) {
@@ -75,11 +79,7 @@ export class TreeRemoval {
       if (status.isDirectory()) {
         await makeAccessible(path, status);
         if (await this.#moveUpIfDeep(path)) return;
-        if (!(await this.#removeUnlisted(path))) {
-          await this.#empty(path);
-          if (!this.#observer.take()) return;
-          await this.#calls.rmdir(path);
-        }
+        if (!(await this.#removeUnlisted(path)) && !(await this.#removeListed(path))) return;
       } else if (status.size > QUICK_REMOVAL_BYTES_MAX) await withSyncSlot(() => unlink(path));
       else await this.#calls.unlink(path);
       this.#observer.noteRemoved();
@@ -97,6 +97,22 @@ export class TreeRemoval {
       return true;
     } catch {
       return false;
+    }
+  }
+
+  /** False if no more names may be removed. */
+  async #removeListed(path: FilePath): Promise<boolean> {
+    const failuresBefore = this.#failures;
+    for (let listings = 1; ; listings += 1) {
+      await this.#empty(path);
+      if (!this.#observer.take()) return false;
+      try {
+        await this.#calls.rmdir(path);
+        return true;
+      } catch (error) {
+        const wasOmitted = errnoOf(error) === 'ENOTEMPTY' && this.#failures === failuresBefore;
+        if (!wasOmitted || listings === LISTINGS_MAX) throw error;
+      }
     }
   }
 
@@ -123,7 +139,9 @@ export class TreeRemoval {
   }
 
   #fail(path: FilePath, error: unknown): void {
-    if (errnoOf(error) !== 'ENOENT') this.#observer.noteFailure(path, error);
+    if (errnoOf(error) === 'ENOENT') return;
+    this.#failures += 1;
+    this.#observer.noteFailure(path, error);
   }
 }
 

@@ -24,6 +24,7 @@ import {
   type RendezvousMessage,
 } from './roster-reader.ts';
 import { withRetry } from '../ports/retry-policy.ts';
+import { isStopAnnounced } from './rules/register.ts';
 import { removeFrameFiles } from './frame-files.ts';
 import { readRecord } from '../ports/record-reader.ts';
 
@@ -96,13 +97,19 @@ const prepareEpoch = async (directory: SharedDirectory, epoch: string): Promise<
 
 /**
  * Removes the files of the previous view's members, which would otherwise pile up with every
- * resume.
+ * resume. The ledger still needs the register of one that was killed while it stopped [P-136].
  */
-const sweepPrevious = async (directory: SharedDirectory, previous: View | null): Promise<void> => {
-  for (const member of previous?.members ?? []) {
-    await directory.remove(layout.register(member.incarnation));
-    await removeFrameFiles(directory, member.incarnation);
-    await directory.remove(layout.rosterRecord(previous?.run ?? '', member.incarnation));
+const sweepPrevious = async (
+  directory: SharedDirectory,
+  previous: View | null,
+  reader: RosterReader,
+): Promise<void> => {
+  for (const { incarnation } of previous?.members ?? []) {
+    if (!isStopAnnounced(reader.frameOf(incarnation))) {
+      await directory.remove(layout.register(incarnation));
+      await removeFrameFiles(directory, incarnation);
+    }
+    await directory.remove(layout.rosterRecord(previous?.run ?? '', incarnation));
   }
 };
 
@@ -139,7 +146,7 @@ export const rendezvous = async (given: RendezvousContext): Promise<Joined> => {
     const joined = joinedIn(latest, own.current.incarnation);
     if (joined !== null) {
       const isFounder = joined.rank === 0 && joined.view.cause.kind === 'founded';
-      if (isFounder) await sweepPrevious(directory, previous);
+      if (isFounder) await sweepPrevious(directory, previous, reader);
       return joined;
     }
     previous = latest;

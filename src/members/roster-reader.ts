@@ -176,6 +176,10 @@ export class RosterReader {
     return this.joinsLargeView && this.root?.frame?.lifecycle === 'qualifying';
   }
 
+  frameOf(incarnation: string): Frame | null {
+    return this.registers.get(incarnation)?.frame ?? null;
+  }
+
   private get root(): PeerRegister | undefined {
     return this.registers.get(this.previous?.members[0]?.incarnation ?? '');
   }

@@ -461,7 +461,8 @@ const RESOURCES = {
   'shutdown-grace': flag(
     seconds(0, 3600),
     'how long a master that stops waits for its workers to end; if you give it, it is also the ' +
-      'time between TERM and KILL for a command, which is otherwise 2 s',
+      'time between TERM and KILL for a command, which is otherwise 2 s, and a TERM to the master ' +
+      'reaches the commands at once',
     {
       option: 'shutdownGraceMs',
       fallback: String(MASTER_DEFAULTS.shutdownGraceMs / 1000),

@@ -14,9 +14,23 @@ const DROPPED_VARIABLES =
   String.raw`$({ LC_ALL=C sed -zE "/^[A-Za-z_][A-Za-z0-9_]*=/d; /=/!d; s/'/'\\\\''/g; s/.*/'&' /" ` +
   String.raw`/proc/$$/environ | tr -d '\0'; } 2>/dev/null)`;
 
-/** Replaces the shell by `command`, which must hold no single quote, in the original environment. */
+/**
+ * The first process of a container inherits every orphan, and Node reaps only its own children. So there
+ * the shell stays: `wait` reaps them all. A terminal sends its INT to Node too, so that is not passed on.
+ */
+const AS_FIRST_PROCESS = [
+  // Standard input takes a detour, because that of a background command would be /dev/null.
+  '{ flockstep_start "$@" <&9 9<&- & } 9<&0',
+  'for name in HUP INT QUIT TERM USR1 USR2 XCPU CONT; do trap "signalled=1; kill -s $name $! 2>/dev/null" $name; done',
+  `[ ! -t 0 ] || trap signalled=1 INT QUIT`,
+  'while signalled=; wait $!; status=$?; [ "$signalled" ] && [ $status -gt 128 ]; do :; done',
+  'exit $status',
+].join('; ');
+
+/** Runs `command`, which must hold no single quote, in the original environment and in place of the shell. */
 const execute = (command: string): string =>
-  `eval "exec /usr/bin/env -- ${DROPPED_VARIABLES}" '${command}'`;
+  `flockstep_start() { eval "exec /usr/bin/env -- ${DROPPED_VARIABLES}" '${command}'; }; ` +
+  `[ $$ = 1 ] || flockstep_start "$@"; ${AS_FIRST_PROCESS}`;
 
 /** Makes main.js a shell script too. To Node, the second line is a comment. */
 export const COMMAND_HEADER = `#!/bin/sh\n//bin/sh -c :; ${DETECT_NOHUP}; ${SIZE_POOL}; ${execute('node "$0" "$@"')}\n`;
@@ -24,7 +38,8 @@ export const COMMAND_HEADER = `#!/bin/sh\n//bin/sh -c :; ${DETECT_NOHUP}; ${SIZE
 /**
  * `bin/flockstep` of the standalone archive; `node` and `main` are paths below the archive's folder,
  * unless `node` is absolute.
- * `env` would take a path with "=" for a variable, so it starts Node through `nice`.
+ * `env` would take a path with "=" for a variable, so it starts such a Node through `nice`. BusyBox may
+ * lack that, but its shell drops no variables.
  */
 export const standaloneLauncher = (node: string, main: string): string =>
   [
@@ -35,6 +50,11 @@ export const standaloneLauncher = (node: string, main: string): string =>
     `flockstep_node=${node.startsWith('/') ? '' : '$flockstep_root/'}'${node.replaceAll("'", "'\\''")}'`,
     DETECT_NOHUP,
     SIZE_POOL,
-    execute(`/usr/bin/nice -n 0 "$flockstep_node" "$flockstep_root/${main}" "$@"`),
+    `set -- "$flockstep_node" "$flockstep_root/${main}" "$@"`,
+    'case $1 in *=*)',
+    '  if flockstep_nice=$(command -pv nice); then set -- "$flockstep_nice" -n 0 "$@"',
+    `  else set -- /bin/sh -c 'exec "$@"' sh "$@"; fi;;`,
+    'esac',
+    execute('"$@"'),
     '',
   ].join('\n');

@@ -103,14 +103,15 @@ export const spawnable = (invocation: Invocation): Invocation => {
   const restored = variables.filter(
     ({ name, value }) => !SHELL_NAME.test(name) || hasRawBytes(value),
   );
-  // env would take a program whose name contains = for a variable.
-  const command = argv[0]?.includes('=') === true ? ['/usr/bin/nice', '-n0', '--', ...argv] : argv;
-  const words = [...restored.map(({ text }) => text), ...command];
+  const words = [...restored.map(({ text }) => text), ...argv];
   const expressions = words.map((word, index) => {
     if (!hasRawBytes(word)) return `"\${${index + 1}}"`;
     const quoted = `'${word.replaceAll("'", String.raw`'\''`)}'`;
     return replaceRawBytes(quoted, (byte) => `'"$(printf '\\${byte.toString(8)}')"'`);
   });
+  // env would take a program whose name contains = for a variable.
+  if (argv[0]?.includes('=') === true)
+    expressions.splice(restored.length, 0, '"$(command -pv nice || echo nice)" -n 0');
   const kept = variables.filter((variable) => !restored.includes(variable));
   return {
     argv: ['/bin/sh', '-c', `exec /usr/bin/env -- ${expressions.join(' ')}`, 'sh', ...words],

@@ -4,6 +4,7 @@ import { inputFileOf, isLongValue } from './items/values.ts';
 import { layout } from './layout.ts';
 
 const CAPABILITIES = [
+  'announced-stops',
   'compared-paths',
   'file-values',
   'freed-results',

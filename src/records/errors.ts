@@ -219,6 +219,11 @@ export const ERRORS = {
     cause: 'A worker or master did not end in time (--shutdown-grace).',
     remedy: 'Published results stay. Run the same command again if items are left.',
   },
+  E_PLATFORM: {
+    exitCode: 69,
+    cause: 'The operating system is not Linux.',
+    remedy: 'Use a Linux host, container or virtual machine; on Windows, WSL 2.',
+  },
   E_NATIVE: {
     exitCode: 69,
     cause: 'The native flock addon (fs-ext) is not built.',

@@ -53,8 +53,10 @@ import {
   printMessage,
   terminalColumns,
   withWriteFailures,
+  printWarning,
 } from '../terminal/output.ts';
 import type { Parsed } from '../options/parse.ts';
+import { undoDefaultBinding } from '../site/binding.ts';
 import { processorsHere } from '../site/processors.ts';
 import { checkResources } from '../site/process-limits.ts';
 import { settingsOf, type Settings } from '../options/settings.ts';
@@ -279,7 +281,7 @@ const runOne = async (
         else monitoring.onMessage(message);
       })
     : null;
-  const stop = stopRequests(settings.parent);
+  const stop = stopRequests(settings.parent, settings.master.killGraceMs !== undefined);
   const progress = progressOn(terminal, {
     ...settings,
     mayLead: (settings.master.rank ?? 0) === 0,
@@ -381,6 +383,7 @@ const keepLine = (parsed: Parsed, settings: Settings, epoch: string): void => {
 
 export const runOrMaster = async (parsed: Parsed, hooks: MasterHooks = {}): Promise<number> => {
   const launched = placementOf(process.env);
+  const binding = undoDefaultBinding(process.env, launched);
   const { fuzzers = 0 } = parsed.values;
   const processors = processorsBesideFuzzers(
     processorsHere(process.env, launched),
@@ -402,6 +405,7 @@ export const runOrMaster = async (parsed: Parsed, hooks: MasterHooks = {}): Prom
   );
   const isFirst = settings.parent === null && (settings.master.rank ?? 0) === 0;
   const bareMemory = isFirst && !settings.quiet ? noticeOfMemoryFlag(parsed) : null;
+  if (binding !== '' && isFirst) printWarning(binding);
   if (bareMemory !== null) await printMessage(`flockstep: ${bareMemory}\n`);
   // `submit` has made this check, and a batch job that starts late may meet a running export.
   if (settings.exportTo !== null && parsed.values.allocation === undefined)

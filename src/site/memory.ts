@@ -2,6 +2,7 @@
  * The memory that commands may use: what is available on the host, limited by the batch job and the
  * control group.
  */
+import { condorSlot } from './condor-slot.ts';
 import { memoryLimit } from './control-group.ts';
 import { textOrEmpty } from '../process/small-file.ts';
 import type { Environment } from './environment.ts';
@@ -14,7 +15,9 @@ const megabytes = (text: string | undefined): number | null =>
 /**
  * The memory of all the batch job's tasks on this host, or null if the environment does not say.
  */
-export const memoryGiven = (environment: Environment): number | null => {
+export const memoryGiven = (environment: Environment, read = textOrEmpty): number | null => {
+  const ofSlot = condorSlot(environment, 'Memory', read);
+  if (ofSlot !== null) return ofSlot * MEGABYTE;
   if (environment['SLURM_JOB_ID'] === undefined) return null;
   const ofNode = megabytes(environment['SLURM_MEM_PER_NODE']);
   const perProcessor = megabytes(environment['SLURM_MEM_PER_CPU']);

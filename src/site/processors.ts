@@ -2,7 +2,9 @@
  * The number of processors of this process: the smallest of its affinity mask, the batch system's
  * allocation on this host, and the quota of its control group. Other processes may still use them.
  */
-import { availableParallelism, hostname } from 'node:os';
+import { hostname } from 'node:os';
+import { boundProcessors } from './binding.ts';
+import { condorSlot } from './condor-slot.ts';
 import { processorQuota, type ReadFile } from './control-group.ts';
 import { textOrEmpty } from '../process/small-file.ts';
 import { isSlurmStep, type Launched } from './launcher.ts';
@@ -111,6 +113,9 @@ export const processorsGiven = (
   host: string,
   read: ReadFile = textOrEmpty,
 ): number | null => {
+  // HTCondor comes first, because its slots may lie within a job of another batch system.
+  const ofSlot = condorSlot(environment, 'Cpus', read);
+  if (ofSlot !== null) return ofSlot;
   if (environment['SLURM_JOB_ID'] !== undefined) return ofSlurm(environment, launched);
   if (environment['PBS_JOBID'] !== undefined) return ofPbs(environment, launched, { host, read });
   if (environment['LSB_JOBID'] !== undefined) return ofLsf(environment, host);
@@ -120,5 +125,5 @@ export const processorsGiven = (
 
 export const processorsHere = (environment: Environment, launched: Launched): number => {
   const given = processorsGiven(environment, launched, hostname());
-  return Math.min(availableParallelism(), processorQuota(), given ?? Infinity);
+  return Math.min(boundProcessors(launched), processorQuota(), given ?? Infinity);
 };

@@ -15,12 +15,19 @@
  * PBS sends KILL 10 s after TERM by default, and no signal to commands, which have sessions of their
  * own. So its TERM counts as both requests.
  *
+ * With a given --shutdown-grace, every TERM but Slurm's warning of its time limit counts as both requests.
+ * Whoever evicts a master sends KILL soon after, and the commands need that time for a checkpoint.
+ *
  * USR1 is a warning if Grid Engine has sent it at s_rt. Otherwise it is ignored, because Grid Engine
  * also sends it before it merely suspends a job.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isGridEngineTimeUp, isPastSoftLimit } from '../allocations/systems/grid-engine-own-job.ts';
-import { isInSlurmStep, isSlurmWarning } from '../allocations/systems/slurm-own-job.ts';
+import {
+  isInSlurmStep,
+  isPreempted,
+  isSlurmWarning,
+} from '../allocations/systems/slurm-own-job.ts';
 import { isPbsEnding } from '../allocations/systems/pbs-own-job.ts';
 import { TimeUp } from '../master/deadline.ts';
 import { listen, sinceContinuedMs, takeHeldSignals, type StopSignal } from './stop-signals.ts';
@@ -48,31 +55,40 @@ export interface StopRequests {
 }
 
 /** Calls `onSignal` for each stop signal; the result removes the handlers. */
-export const onStopSignals = (onSignal: (signal: StopSignal) => void): (() => void) => {
+export const onStopSignals = (
+  onSignal: (signal: StopSignal) => void,
+  hasGrace = false,
+): (() => void) => {
   let isFirst = true;
   let secondRequest: NodeJS.Timeout | undefined;
   const removed = new AbortController();
-  const endIfSlurmDoes = async (): Promise<void> => {
+  const endCommands = (): void => {
+    clearTimeout(secondRequest);
+    if (!removed.signal.aborted) onSignal('SIGTERM');
+  };
+  const endIfKillFollows = async (): Promise<void> => {
     const hasContinued = (): boolean => sinceContinuedMs() < CONT_TO_TERM_MS;
     if (!hasContinued() && isInSlurmStep(process.env))
       await sleep(TERM_TO_CONT_MS, undefined, { ref: false });
-    if (!hasContinued() || removed.signal.aborted) return;
-    secondRequest = setTimeout(() => onSignal('SIGTERM'), SECOND_REQUEST_MS);
-    if (await isSlurmWarning(process.env, removed.signal)) clearTimeout(secondRequest);
+    if (removed.signal.aborted) return;
+    if (!hasContinued()) return hasGrace ? endCommands() : undefined;
+    secondRequest = setTimeout(endCommands, SECOND_REQUEST_MS);
+    const isWarning = await isSlurmWarning(process.env, removed.signal);
+    if (isWarning) clearTimeout(secondRequest);
+    if (hasGrace && (!isWarning || (await isPreempted()))) endCommands();
   };
   const endIfPbsDoes = async (): Promise<void> => {
-    const isEnding = await isPbsEnding(process.env, removed.signal);
-    if (isEnding && !removed.signal.aborted) onSignal('SIGTERM');
+    if (await isPbsEnding(process.env, removed.signal)) endCommands();
   };
   const handle = (signal: StopSignal): void => {
     if (signal === 'SIGUSR1' && !isPastSoftLimit(process.env)) return;
     if (!isFirst && WARNINGS.has(signal)) return;
-    if (isFirst && signal === 'SIGTERM') {
-      void endIfSlurmDoes();
-      void endIfPbsDoes();
-    }
+    const isFirstTerm = isFirst && signal === 'SIGTERM';
     isFirst = false;
     onSignal(signal);
+    if (!isFirstTerm) return;
+    void endIfKillFollows();
+    void endIfPbsDoes();
   };
   const remove = listen(handle);
   // A warning that is repeated while the report is being written must not end the process.
@@ -85,7 +101,7 @@ export const onStopSignals = (onSignal: (signal: StopSignal) => void): (() => vo
   };
 };
 
-export const stopRequests = (parent: number | null): StopRequests => {
+export const stopRequests = (parent: number | null, hasGrace = false): StopRequests => {
   const drain = new AbortController();
   const now = new AbortController();
   const request = (why: string): void => {
@@ -94,7 +110,7 @@ export const stopRequests = (parent: number | null): StopRequests => {
       drain.abort(new TimeUp('the Grid Engine job has reached its time limit'));
     else drain.abort(why);
   };
-  const remove = onStopSignals(request);
+  const remove = onStopSignals(request, hasGrace);
   // An orphaned process gets a new parent, so polling the parent's pid detects its death.
   const watch =
     parent === null

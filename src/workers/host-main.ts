@@ -25,6 +25,7 @@ import { MemoryWarnings } from './command/memory-warnings.ts';
 import { CommandOutput, type StreamName } from './command/output.ts';
 import { usr1LastsMs } from './command/grid-engine-signal.ts';
 import { CommandRun, WARNINGS, type RunEnd } from './command/run.ts';
+import { withoutLauncher } from './launcher-variables.ts';
 import { LogWriter } from './log-writer.ts';
 import {
   Outbox,
@@ -142,7 +143,7 @@ class Host {
     this.configuration = configuration;
     // Read once: enumerating process.env costs more than a quick command's bookkeeping.
     const environment = markedEnvironment(
-      { ...process.env, ...configuration.withheld },
+      withoutLauncher({ ...process.env, ...configuration.withheld }),
       configuration.mark,
     );
     this.environment = environment;

@@ -73,7 +73,9 @@ export const makePrivateDirectory = (path: string): void => {
   try {
     mkdirSync(path, { recursive: true, mode: 0o700 });
   } catch (error) {
-    throw storeError('make', path, error);
+    const failure = storeError('make', path, error);
+    failure.message += '; set TMPDIR to a writable local directory';
+    throw failure;
   }
 };
 

@@ -6,6 +6,7 @@
  */
 import { invariant } from '../records/assert.ts';
 import { FlockstepError } from '../records/errors.ts';
+import { affinityOf, numbersIn } from '../process/affinity.ts';
 import { locateProgram } from '../process/locate-program.ts';
 import { textOrEmpty } from '../process/small-file.ts';
 
@@ -18,22 +19,13 @@ export interface PinOptions {
   readonly pooled?: number;
 }
 
-/** Parses the list format of cpuset(7), such as "0-3,8". */
-const numbersIn = (list: string): number[] =>
-  [...list.matchAll(/(\d+)(?:-(\d+))?/g)].flatMap(([, first, last = first]) =>
-    Array.from({ length: Number(last) - Number(first) + 1 }, (_, index) => Number(first) + index),
-  );
-
 /**
  * The online processors in the affinity of this process. Commands with one processor get different
  * cores for as long as possible. Larger ones get the hardware threads of a core together.
  */
 export const allowedProcessors = (isOneEach: boolean, read = textOrEmpty): number[] => {
   const system = '/sys/devices/system/cpu';
-  const affinity = /^Cpus_allowed_list:(.*)$/m.exec(read('/proc/self/status'))?.[1] ?? '';
-  const online = new Set(numbersIn(read(`${system}/online`)));
-  return numbersIn(affinity)
-    .filter((number) => online.size === 0 || online.has(number))
+  return affinityOf('self', read)
     .map((number) => {
       const threads = numbersIn(read(`${system}/cpu${number}/topology/thread_siblings_list`));
       return { number, rank: isOneEach ? threads.indexOf(number) : (threads[0] ?? number) };

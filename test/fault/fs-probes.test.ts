@@ -92,10 +92,14 @@ describe('local probes under faults', { skip: shimMissing }, () => {
       assert.deepEqual(readdirSync(publicationRoot), [], 'the publication root is clean again');
     });
 
-  it('fails when what it made cannot be removed', (test) => {
-    const { answer } = probe(test, ['rmdir fail EBUSY * .flockstep-probe-']);
-    assert.ok(!answer.ok && answer.code === 'E_NOT_QUALIFIED');
-    golden(test, answer.message);
+  it('passes although what it made cannot be removed', (test) => {
+    assert.ok(probe(test, ['rmdir fail EBUSY * .flockstep-probe-']).answer.ok);
+  });
+
+  it('lists a directory again that is not empty after its listing', (test) => {
+    const { answer, stateRoot, publicationRoot } = probe(test, ['unlink grant - 1 /right/']);
+    assert.ok(answer.ok);
+    assert.deepEqual([...readdirSync(stateRoot), ...readdirSync(publicationRoot)], []);
   });
 
   it('tells no space as such', (test) => {

@@ -22,9 +22,7 @@ test('a stopped command has --shutdown-grace to save, and a stop by the user nev
   const options = ['--shutdown-grace', '60', '--max-interruptions', '1', '--max-time', '1h'];
   const first = run(...options);
   await waitUntil(() => log().length === 1, 'the command');
-  // Two different signals, because equal ones may be merged.
   first.child.kill('SIGTERM');
-  first.child.kill('SIGINT');
   const stopped = reportIn(await first.ended);
   assert.deepEqual([stopped.exitCode, stopped.failed, stopped.remaining], [75, 0, 1]);
   allow();

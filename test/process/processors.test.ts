@@ -30,6 +30,23 @@ test('a thread variable is set unless it would override a choice of the user', (
   assert.equal(threadVariables(128, {}, {})['NUMEXPR_NUM_THREADS'], '64');
 });
 
+test("a batch system's counts are lowered to those of the command, and never added or raised", () => {
+  const changes = (common: NodeJS.ProcessEnv): object =>
+    Object.fromEntries(
+      Object.entries(threadVariables(2, common, {})).filter(([name]) => name in common),
+    );
+  const slurm = { SLURM_JOB_ID: '1', SLURM_CPUS_ON_NODE: '64' };
+  const ofTask = { SLURM_CPUS_PER_TASK: '64', SLURM_TRES_PER_TASK: 'cpu=64,gres/gpu=1' };
+  assert.deepEqual(changes({ ...slurm, ...ofTask }), {
+    ...{ SLURM_CPUS_ON_NODE: '2', SLURM_CPUS_PER_TASK: '2' },
+    SLURM_TRES_PER_TASK: 'cpu=2,gres/gpu=1',
+  });
+  assert.equal(threadVariables(2, slurm, {})['SLURM_CPUS_PER_TASK'], undefined);
+  assert.deepEqual(changes({ SLURM_JOB_ID: '1', SLURM_CPUS_PER_TASK: '1', NSLOTS: '8' }), {});
+  const slot = { _CONDOR_SLOT: 'slot1_1', CUBACORES: '8', GOMAXPROCS: '8', OMP_NUM_THREADS: '4' };
+  assert.deepEqual(changes(slot), { CUBACORES: '2', GOMAXPROCS: '2' });
+});
+
 test('on an imitated host, small commands get different cores and large ones whole cores', () => {
   const read = (path: string): string => {
     if (path.endsWith('status')) return 'Cpus_allowed:\tf3\nCpus_allowed_list:\t0-1,4-7\n';

@@ -6,7 +6,15 @@ import { join, resolve } from 'node:path';
 import { test } from 'node:test';
 import { parse } from '../../src/options/parse.ts';
 import { quotaIn } from '../../src/site/control-group.ts';
-import { isInSlurmShell, placementOf, runIdOf, type Launched } from '../../src/site/launcher.ts';
+import {
+  isInSlurmShell,
+  LAUNCHERS,
+  placementOf,
+  runIdOf,
+  type Launched,
+} from '../../src/site/launcher.ts';
+import { memoryGiven } from '../../src/site/memory.ts';
+import { withoutLauncher } from '../../src/workers/launcher-variables.ts';
 import { processorsGiven, processorsHere } from '../../src/site/processors.ts';
 import { placeOfMaster } from '../../src/options/settings.ts';
 import { isRunId } from '../../src/records/ids.ts';
@@ -334,6 +342,34 @@ test('C7: the smaller of what the process may use and what it was given, and a q
   assert.equal(quotaIn('max 100000\n'), null);
   assert.equal(quotaIn('250000 100000\n'), 2);
   assert.equal(quotaIn('50000 100000\n'), 1);
+});
+
+test('a slot of HTCondor limits processors and memory', () => {
+  const slot = { _CONDOR_MACHINE_AD: '.machine.ad' };
+  const read = (): string => 'TotalCpus = 64.0\nCpus = 3\nDetectedMemory = 9999\nMemory = 2048\n';
+  assert.equal(processorsGiven(slot, placementOf(slot), 'beta', read), 3);
+  assert.equal(memoryGiven(slot, read), 2 ** 31);
+});
+
+test('a command is no task of any launcher that a master knows, and keeps the settings of the user', () => {
+  const settings = {
+    ...{ OMPI_MCA_btl: 'self', OMPI_MCA_ess_singleton_isolated: '1', PMIX_MCA_gds: 'hash' },
+    ...{ PMI_DEBUG: '1', SLURM_STEP_GRES: 'none', SLURM_STEPMGR: 'n1', SLURM_CPU_BIND: 'none' },
+  };
+  for (const { name, rank, size, when = [], firstRank = 0 } of LAUNCHERS) {
+    const task = Object.fromEntries([...size, ...when].map((variable) => [variable, '2']));
+    const given = { ...task, [rank]: `${firstRank}`, ...settings };
+    const kept = withoutLauncher(given);
+    assert.notEqual(placementOf(given).kind, 'none', name);
+    assert.equal(placementOf(kept).kind, 'none', name);
+    assert.deepEqual({ ...kept, ...settings }, kept, name);
+  }
+  const unlaunched = { OMPI_MCA_pmix: 'isolated', SLURM_JOB_ID: '7', SLURM_NTASKS: '8' };
+  assert.deepEqual(withoutLauncher(unlaunched), unlaunched);
+  const step = { ...unlaunched, SLURM_STEP_ID: '0', SLURM_CPU_BIND: 'quiet,mask_cpu:0x1,0x2' };
+  const { SLURM_NTASKS, SLURM_CPU_BIND } = withoutLauncher(step);
+  assert.deepEqual([SLURM_NTASKS, SLURM_CPU_BIND], ['1', undefined]);
+  assert.equal(withoutLauncher({ ...step, SLURM_PTY_PORT: '1' })['SLURM_NTASKS'], '8');
 });
 
 test('elements of a PBS array share one run id, which is a legal one', () => {

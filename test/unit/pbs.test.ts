@@ -5,7 +5,7 @@
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { tmpdir, userInfo } from 'node:os';
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import type { AllocationRequest } from '../../src/allocations/batch-system.ts';
@@ -106,6 +106,18 @@ test('a whole node is sized by the hosts and the limits of its own queue', async
   assert.deepEqual(await chunksOf('-q routed'), await chunksOf('-q capped'));
   assert.equal((await chunksOf('-q workq -l vmem=2gb'))[0], 'ncpus=16:mem=2048mb:vmem=2gb');
   assert.deepEqual(await chunksOf('-q workq -l mem=2gb'), ['ncpus=16:mem=2gb']);
+});
+
+test("of a limit with a line for each user, one's own counts, and else the generic one", async (t) => {
+  const cpusUnder = async (...limits: string[]): Promise<string | undefined> => {
+    const lines = limits.map((limit) => `    max_run_res.ncpus = [${limit}]`);
+    standIns(t, { qstat: `[ "$1" != -Q ] || ${printing('Queue: workq', ...lines)}` });
+    return /ncpus=(\d+)/.exec(await resourcesOf({ partition: 'workq' }))?.[1];
+  };
+  const own = `u:${userInfo().username}`;
+  assert.equal(await cpusUnder('u:PBS_GENERIC=8', 'u:someone=2'), '8');
+  assert.equal(await cpusUnder(`${own}=12`, 'u:PBS_GENERIC=8'), '12');
+  assert.equal(await cpusUnder('o:PBS_ALL=10', `${own}=12`), '10');
 });
 
 test('a part of a node has what the flags, the needs and the native options say', async (t) => {

@@ -31,7 +31,8 @@ export const ask = (
 
 /**
  * The objects in the output of `qstat -f -w` or `pbsnodes -a`, by their names. With -w, qstat prints
- * each attribute on one line, whatever its value holds (prt_attr in qstat.c).
+ * each attribute on one line, whatever its value holds (prt_attr in qstat.c). A limit has a line for each
+ * user, group or project, and these are joined with commas.
  */
 export const objectsIn = (lines: readonly string[]): Map<string, Attributes> => {
   const objects = new Map<string, Attributes>();
@@ -42,7 +43,10 @@ export const objectsIn = (lines: readonly string[]): Map<string, Attributes> => 
     if (name !== undefined) {
       attributes = new Map();
       objects.set(name, attributes);
-    } else if (key !== undefined) attributes.set(key, value);
+    } else if (key !== undefined) {
+      const before = value.startsWith('[') ? attributes.get(key) : undefined;
+      attributes.set(key, before === undefined ? value : `${before},${value}`);
+    }
   }
   return objects;
 };

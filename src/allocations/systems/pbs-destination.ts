@@ -1,4 +1,5 @@
 /** The hosts and the limits that a job meets in a queue of PBS. */
+import { userInfo } from 'node:os';
 import { ask, objectsIn, type Attributes } from './pbs-commands.ts';
 
 export interface Destination {
@@ -35,6 +36,16 @@ const defaultChunkOf = (queue: Attributes = new Map()): [string, string][] =>
     return resource === undefined ? [] : [[resource, value]];
   });
 
+/** A user's own limit replaces the generic one for users (check_max_user_res in limits.cpp). */
+const amountsFor = (user: string, limits: string): string[] => {
+  const entries = [...limits.matchAll(/\[([ugpo]:[^=\]]+)=(\w+)\]/g)];
+  const ownEntity = entries.some(([, entity]) => entity === `u:${user}`) ? user : 'PBS_GENERIC';
+  const entities = [`u:${ownEntity}`, 'g:PBS_GENERIC', 'p:PBS_GENERIC', 'o:PBS_ALL'];
+  return entries.flatMap(([, entity = '', amount = '']) =>
+    entities.includes(entity) ? amount : [],
+  );
+};
+
 /** `named` is empty for the default queue. `given` is the chunk of the user's options. */
 export const destinationOf = async (
   server: string | undefined,
@@ -69,9 +80,9 @@ export const destinationOf = async (
       );
     // Any of the queues may accept a job above these, and the scheduler never starts it.
     const forRunning = [
-      ...(valuesOf('max_run_res', routes)
-        .join()
-        .match(/(?<=:PBS_(?:GENERIC|ALL)=)\w+/g) ?? []),
+      ...valuesOf('max_run_res', routes).flatMap((limits) =>
+        amountsFor(userInfo().username, limits),
+      ),
       ...valuesOf('max_user_res', routes),
       ...valuesOf('resources_available', routes),
     ];

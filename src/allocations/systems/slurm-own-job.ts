@@ -12,14 +12,23 @@ const OWN_JOB_TIMEOUT_MS = 8_000;
 
 const ownNumber = (): string => process.env['SLURM_JOB_ID'] ?? '';
 
+const ownFields = async (): Promise<(name: string) => string> => {
+  const [line = ''] = await ask(['scontrol', '--oneliner', 'show', 'job', ownNumber()]);
+  return (name) => new RegExp(` ${name}=(\\S*)`).exec(line)?.[1] ?? '';
+};
+
+const hasPreemptTime = (field: (name: string) => string): boolean =>
+  /^[0-9]/.test(field('PreemptTime'));
+
+/** True from the start of the grace time of a preemption. False without an answer. */
+export const isPreempted = (): Promise<boolean> => ownFields().then(hasPreemptTime, () => false);
+
 /** Slurm shows every job that it is ending as COMPLETING. Other fields tell the causes apart. */
 export const isCancelled = async (): Promise<boolean> => {
-  const [line = ''] = await ask(['scontrol', '--oneliner', 'show', 'job', ownNumber()]);
-  const field = (name: string): string => new RegExp(` ${name}=(\\S*)`).exec(line)?.[1] ?? '';
-  const isPreempted = /^[0-9]/.test(field('PreemptTime'));
+  const field = await ownFields();
   const isRequeued = Number(field('Restarts')) > Number(process.env['SLURM_RESTART_COUNT'] ?? 0);
   const isEnding = /^(COMPLETING|CANCELLED)$/.test(field('JobState'));
-  return isEnding && !isPreempted && !isRequeued && field('Reason') !== 'TimeLimit';
+  return isEnding && !hasPreemptTime(field) && !isRequeued && field('Reason') !== 'TimeLimit';
 };
 
 export const requeue = async (): Promise<Requeue> => {

@@ -4,8 +4,8 @@
  *
  * Each operation is performed in a private directory below a root, and its effect is read back.
  * Another process tries the lock while it is held and while it is free. The first failure names the
- * probe, the cause and the remedy. The private directories are removed afterwards, and failing to
- * remove them is also a failure. The probes show nothing about other hosts.
+ * probe, the cause and the remedy. The private directories are removed afterwards. The probes
+ * show nothing about other hosts.
  */
 import { randomBytes } from 'node:crypto';
 import {
@@ -31,7 +31,6 @@ import {
   fsyncDirectory,
   makeDirectoriesDurable,
   makeDirectoryDurable,
-  removeTree,
   renameDurable,
   unlinkIfPresent,
   writeNewFile,
@@ -46,6 +45,7 @@ import {
   type LockWitness,
   type WitnessAnswer,
 } from '../locks/lock-witness.ts';
+import { removeGradually } from '../remove-gradually.ts';
 import { isDistributed } from './mount.ts';
 import { closeQuietly, readRegularFile } from '../read.ts';
 import { operationsFor, type LocalOperation } from '../../ports/identity.ts';
@@ -98,7 +98,7 @@ export interface ProbeContext {
   readonly kind?: LockKind;
 }
 
-type Stage = LocalOperation | 'setup' | 'facts' | 'cleanup';
+type Stage = LocalOperation | 'setup' | 'facts';
 
 const failure = (stage: Stage, error: unknown): FlockstepError => {
   const remedy = (REMEDIES as Readonly<Record<string, string>>)[stage] ?? null;
@@ -226,14 +226,12 @@ const runSteps = async (context: ProbeContext): Promise<Record<LocalOperation, t
   return done as Record<LocalOperation, true>;
 };
 
+/** A directory that stays is small and hidden, and says nothing about the operations of a master. */
 const cleanUp = async (paths: readonly string[]): Promise<void> => {
-  for (const path of paths) {
-    try {
-      await removeTree(path);
-    } catch (error) {
-      throw failure('cleanup', error);
-    }
-  }
+  for (const path of paths)
+    await removeGradually(path).catch((error: unknown) => {
+      if (!isFlockstepError(error)) throw error;
+    });
 };
 
 const clamp = (timeoutMs: number): number =>
@@ -299,14 +297,9 @@ export const probeCapabilities = async (options: ProbeOptions): Promise<Capabili
     const witness = witnessBy(options.locks, `${name}/${LOCK_FILE}`, kind);
     const timeoutMs = clamp(options.timeoutMs ?? PROBE_TIMEOUT_MS_DEFAULT);
     findings = await probeIn(roots, directories, { witness, timeoutMs, kind });
-  } catch (error) {
-    // Report the probe's failure, and append any failure of the cleanup to it.
-    await cleanUp([directories.publication, directories.state]).catch((second: unknown) => {
-      if (isFlockstepError(error)) error.message += ` (and ${messageOf(second)})`;
-    });
-    throw error;
+  } finally {
+    await cleanUp([directories.publication, directories.state]);
   }
-  await cleanUp([directories.publication, directories.state]);
   const stateRoot = realpathSync(roots.state);
   const publicationRoot = realpathSync(roots.publication);
   return {

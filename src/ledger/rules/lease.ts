@@ -198,20 +198,22 @@ export const failItem = (item: ItemState, operation: OperationOf<'fail'>, actor:
     : { ...after, phase: 'pending', owner: '', ...(delay === undefined ? {} : { delay }) };
 };
 
+/** Ends a lease without using an attempt. */
+export const unleaseItem = (item: ItemState, interrupted?: Interruption): ItemState => ({
+  ...item,
+  phase: 'pending',
+  owner: '',
+  attempts: item.attempts - 1,
+  ...(interrupted === undefined ? {} : { interruptions: (item.interruptions ?? 0) + 1 }),
+  ...(interrupted === 'overrun' ? { overruns: (item.overruns ?? 0) + 1 } : {}),
+});
+
 export const releaseItem = (
   item: ItemState,
   token: number,
   actor: Actor,
   interrupted?: Interruption,
-): Step =>
-  refuseHolder(item, token, actor) ?? {
-    ...item,
-    phase: 'pending',
-    owner: '',
-    attempts: item.attempts - 1,
-    ...(interrupted === undefined ? {} : { interruptions: (item.interruptions ?? 0) + 1 }),
-    ...(interrupted === 'overrun' ? { overruns: (item.overruns ?? 0) + 1 } : {}),
-  };
+): Step => refuseHolder(item, token, actor) ?? unleaseItem(item, interrupted);
 
 /**
  * Any process may revoke a lease. The grant uses no attempt, and its completion will be refused as

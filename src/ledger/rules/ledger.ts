@@ -26,6 +26,7 @@ import {
   missItem,
   releaseItem,
   revokeItem,
+  unleaseItem,
   withdrawItem,
   type Actor,
   type Refusal,
@@ -182,16 +183,19 @@ export class Draft {
 
   /**
    * Returns the leases of masters that the view drops. `lone` selects the rule that an item which
-   * was lost twice runs alone; in transactions without it, each loss counts as an attempt.
+   * was lost twice runs alone; in transactions without it, each loss counts as an attempt. The
+   * items of `stopped` masters are not lost, but interrupted.
    */
-  enterView({ members, lone, selection = 0 }: Omit<OperationOf<'view'>, 'kind'>): void {
+  enterView({ members, lone, stopped, selection = 0 }: Omit<OperationOf<'view'>, 'kind'>): void {
     this.selection = Math.max(this.selection, selection);
     this.actor = { incarnation: this.actor.incarnation, members: new Set(members) };
     for (const item of this.base.leased) {
       const state = this.base.items.get(item);
       check(state !== undefined, 'a leased item is known');
       if (this.actor.members.has(state.owner)) continue;
-      this.changes.set(item, lone === true ? loseItem(state) : expireItem(state));
+      if (stopped?.includes(state.owner) === true)
+        this.changes.set(item, unleaseItem(state, 'stop'));
+      else this.changes.set(item, lone === true ? loseItem(state) : expireItem(state));
     }
   }
 

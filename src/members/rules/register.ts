@@ -164,3 +164,7 @@ export const choose = (a: LineReading, b: LineReading): RegisterReading => {
 /** Whether a frame, or a row that repeats it, says that its master has ended. */
 export const hasEnded = (master: { readonly lifecycle: string | null } | null): boolean =>
   master?.lifecycle === 'left' || master?.lifecycle === 'failed';
+
+/** Whether the master was asked to stop or to leave, and has not ended yet. */
+export const isStopAnnounced = (frame: Frame | null): boolean =>
+  frame !== null && !hasEnded(frame) && (frame.stop !== null || frame.lifecycle === 'leaving');

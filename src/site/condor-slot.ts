@@ -1,0 +1,13 @@
+import type { ReadFile } from './control-group.ts';
+import type { Environment } from './environment.ts';
+
+/** The processors or mebibytes of the enclosing HTCondor slot, from its ClassAd. Null outside one. */
+export const condorSlot = (
+  environment: Environment,
+  attribute: 'Cpus' | 'Memory',
+  read: ReadFile,
+): number | null => {
+  const path = environment['_CONDOR_MACHINE_AD'];
+  const line = new RegExp(`^${attribute} = ([1-9][0-9]*)$`, 'im');
+  return path === undefined ? null : Number(line.exec(read(path))?.[1]) || null;
+};
