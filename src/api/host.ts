@@ -493,7 +493,7 @@ export const openHost = async (
         },
       }),
     corpus: corpusOf,
-    store: realStore(ports, output, { extendsIndex: true }),
+    store: realStore(ports, output, { extendsIndex: true, streamBytesMax: options.outputBytesMax }),
     ...childrenPort(host, options),
     ...(await hybridPort(options)),
     // A program's own pool serves one incarnation, whose end the program is told.

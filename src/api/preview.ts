@@ -46,7 +46,7 @@ import { previewRound } from '../ledger/selection/rounds.ts';
 import { readVerdicts } from '../ledger/selection/verdicts.ts';
 import { PathComparison } from '../inputs/path-states.ts';
 import type { Doubts } from '../records/items/doubts.ts';
-import { checkContinued, lastSelection } from '../ledger/selection/selections.ts';
+import { checkContinued, lastSelection, readRefusal } from '../ledger/selection/selections.ts';
 import { readSources } from '../ledger/selection/source-catalog.ts';
 import { checkCommand } from '../workers/command/check.ts';
 import { programsOf, setupAsProgram } from '../workers/command/programs.ts';
@@ -241,7 +241,8 @@ const previewInJob = async (
     differing: comparison.differing,
     declared: declaredByAttempts(round.rounds),
   });
-  const losses = await realStore(ports, inputs.output).findLosses(epoch, finishedItems(states));
+  const store = realStore(ports, inputs.output, { streamBytesMax: options.outputBytesMax });
+  const losses = await store.findLosses(epoch, finishedItems(states));
   const rule = {
     outdated: round.outdated,
     verdicts: rerun === 'changed' ? withLost(verdicts, losses) : undefined,
@@ -267,13 +268,19 @@ const previewInJob = async (
   if (last !== null && retryFailed) await selector.retryFailed();
   if (onOpen !== undefined) reportOpen(states, onOpen);
   const items = selectedIn(states);
+  const hasRefused = (await readRefusal(ports.directory, epoch)) !== null;
+  const refusesAlike = last !== null || hasRefused === refused.length > 0;
   return {
     items,
     first: await firstCommandValues(states, { corpus, reasons }, { inputs, options }, count),
     refused,
     job: {
       counts: countsOf(states),
-      isSameSelection: !before.isIncomplete && oldest >= before.selection && items === before.items,
+      isSameSelection:
+        !before.isIncomplete &&
+        oldest >= before.selection &&
+        items === before.items &&
+        refusesAlike,
       done,
       failed,
       changes: changesIn(states, round, verdicts),

@@ -17,7 +17,7 @@ import {
   STAGE_DIRECTORY,
   stageOwnerOf,
 } from '../records/output-layout.ts';
-import { plural } from '../words/words.ts';
+import { plural, shellWords } from '../words/words.ts';
 import { checkIdle, Removal, type StorePorts } from './removal.ts';
 import { StoreSurvey } from './store-survey.ts';
 import type { Survey } from './survey.ts';
@@ -106,7 +106,8 @@ export class StoreCollection {
       throw new FlockstepError(
         'E_RECORD',
         `the record of ${plural(store.unreadable, 'current result')} is missing or damaged, so gc cannot tell ` +
-          'which files are replaced: run `flockstep verify --contents`, and then the job with --rerun changed',
+          `which files are replaced: run \`${shellWords(['flockstep', 'verify', ports.output.root, '--contents'])}\`, ` +
+          'and then the job with --rerun changed',
       );
     const parts = (['replaced', 'files'] as const)
       .filter((name) => options[name])

@@ -56,6 +56,10 @@ const evidenceOf = (directory: RealDirectory, epoch: string): Dated<Evidence>[] 
   }
 };
 
+/** True also for a job that was retired, because its views stay. */
+export const hasViewsOf = (directory: RealDirectory, epoch: string): boolean =>
+  numbered(directory, epoch, layout.views, VIEW).length > 0;
+
 /** `commands` has one entry per round, oldest first. */
 export const recordsOf = (
   directory: RealDirectory,

@@ -224,7 +224,8 @@ export class JobWork {
       startWorkers: this.starterOnDemand(this.pool),
       ledger,
       emit: control.onEvent,
-      markRefused: () => markRefused(directory, view.epoch, this.run?.selection ?? selection),
+      markRefused: (text) =>
+        markRefused(directory, view.epoch, this.run?.selection ?? selection, text),
       attempts: control.attempts,
       versions: this.changes.recording,
       awaitValidProof: this.context.awaitValidProof,

@@ -703,7 +703,8 @@ export const COMMANDS: readonly CommandSpec[] = [
     summary: 'make one HTML file that shows a job: progress, failures, hosts, times, items',
     description: paragraphs(`
       The file has each item’s name and last line of output, but no other output. If that line is a
-      JSON object, the file also has its first 24 fields. An earlier report of the same name is
+      JSON object, the file also has its first 24 fields. Results that are not current are listed as
+      "earlier", and not counted. An earlier report of the same name is
       replaced in one step. Like \`results\`, the command works while the job runs, and after
       .flockstep was removed.`),
     flags: ['report-file', 'yes', 'output', 'dir'],

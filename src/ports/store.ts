@@ -33,5 +33,7 @@ export interface StorePort {
 
 /** Begins the reason of an item that has failed because a file of an earlier step was not to be had. */
 export const NOT_RUN = 'not run: ';
+/** Begins the reason of an item whose command has read a cut file, or one that changed meanwhile. */
+export const NOT_COUNTED = 'not counted: ';
 /** Stands in such a reason before the advice, which a report must not shorten. */
 export const TO_REMAKE = '; to remake it, ';

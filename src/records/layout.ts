@@ -70,7 +70,8 @@ export const layout = {
   paused: (epoch: string): SharedPath => `epochs/${epoch}/paused`,
   listing: (epoch: string): SharedPath => `epochs/${epoch}/derived/listing`,
   /** See job/store/content-index.ts. */
-  contentIndex: (epoch: string): SharedPath => `epochs/${epoch}/derived/contents`,
+  contentIndex: (epoch: string): SharedPath => `epochs/${epoch}/derived/contents-2`,
+  neededResults: (epoch: string): SharedPath => `epochs/${epoch}/derived/needed`,
   /** An empty directory for each older version of a Python function whose results a script has used again. */
   reusedVersions: (epoch: string): SharedPath => `epochs/${epoch}/reused`,
   reusedVersion: (epoch: string, version: string): SharedPath =>

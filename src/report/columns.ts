@@ -204,20 +204,22 @@ interface Survey {
 const surveyOf = ({ results, attempts, madeAt }: JobFacts): Survey => {
   const attempted = new Set(attempts.map(({ item }) => item));
   const lasts = new Map<string, { index: number; startedAt: number | null }>();
-  let from = attempts.reduce((first, { startedAt }) => Math.min(first, startedAt), madeAt);
+  let from = madeAt;
   let count = 0;
   let endedAt = 0;
-  for (const { item, startedAt, durationMs } of results) {
-    if (attempted.has(item)) lasts.set(item, { index: count, startedAt });
+  for (const { item, startedAt, durationMs, current } of results) {
+    const index = count++;
+    if (!current) continue;
+    if (attempted.has(item)) lasts.set(item, { index, startedAt });
     from = Math.min(from, startedAt ?? from);
     endedAt = Math.max(endedAt, (startedAt ?? 0) + (durationMs ?? 0));
-    count += 1;
   }
   const earlier = attempts.flatMap((attempt) => {
     const last = lasts.get(attempt.item);
     const isEarlier = last !== undefined && last.startedAt !== attempt.startedAt;
     return isEarlier ? [{ ...attempt, index: last.index }] : [];
   });
+  for (const { startedAt } of earlier) from = Math.min(from, startedAt);
   return { count, from, endedAt, earlier };
 };
 
@@ -239,7 +241,7 @@ export const packedReport = (facts: JobFacts): Packed<ReportData> => {
   const storeLine = budgeted('');
   const failures: Failures = new Map();
   const numberOf: Record<NumberColumn, (result: ItemResult, index: number) => number> = {
-    start: ({ startedAt }) => (startedAt === null ? -1 : startedAt - from),
+    start: ({ startedAt, current }) => (startedAt === null || !current ? -1 : startedAt - from),
     took: ({ durationMs }) => durationMs ?? -1,
     host: ({ host }) => (host === null ? -1 : hosts.indexOf(host)),
     worker: ({ worker }) => worker ?? -1,
@@ -263,7 +265,7 @@ export const packedReport = (facts: JobFacts): Packed<ReportData> => {
     const result = forPeople(stored);
     const index = names.length;
     names.push(nameOf(result));
-    letters.write(LETTERS[result.status], index);
+    letters.write(result.current ? LETTERS[result.status] : 'e', index);
     for (const key of keys) numbers[key].push(numberOf[key](result, index));
     const word = itemWord(result.name, result.item);
     if (result.name !== null && word !== result.name) words[index] = word;

@@ -6,7 +6,10 @@
 /** Index i of each column belongs to item i. */
 export interface ItemColumns {
   readonly names: readonly string[];
-  /** One letter per item: d (done), f (failed), r (running) or w (waiting). */
+  /**
+   * One letter per item: d (done), f (failed), r (running), w (waiting), or e for the earlier result of
+   * an item that is not current. That has no start, and counts in no figure.
+   */
   readonly status: string;
   /** Milliseconds since `ReportData.from`. */
   readonly start: readonly number[];

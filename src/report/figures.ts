@@ -42,6 +42,7 @@ export interface Totals {
   readonly failed: number;
   readonly running: number;
   readonly waiting: number;
+  readonly earlier: number;
   /** From the first start to the last end, or to the time of the report if the job is running. */
   readonly wallMs: number;
   readonly pausedMs: number;
@@ -50,12 +51,12 @@ export interface Totals {
   readonly atOnce: number;
 }
 
-export type StatusCounts = Pick<Totals, 'done' | 'failed' | 'running' | 'waiting'>;
+export type StatusCounts = Pick<Totals, 'done' | 'failed' | 'running' | 'waiting' | 'earlier'>;
 
 export const statusCounts = (letters: string): StatusCounts => {
-  const count = { d: 0, f: 0, r: 0, w: 0 };
+  const count = { d: 0, f: 0, r: 0, w: 0, e: 0 };
   for (const letter of letters) count[letter as keyof typeof count] += 1;
-  return { done: count.d, failed: count.f, running: count.r, waiting: count.w };
+  return { done: count.d, failed: count.f, running: count.r, waiting: count.w, earlier: count.e };
 };
 
 export const totalsOf = (
@@ -144,7 +145,7 @@ export const hostsOf = ({ hosts, items, retried }: ReportData): HostFigures[] =>
   const figures = hosts.map((host) => ({ host, done: 0, failed: 0, retried: 0, commandMs: 0 }));
   for (const [index, place] of items.host.entries()) {
     const figure = figures[place];
-    if (figure === undefined) continue;
+    if (figure === undefined || items.status[index] === 'e') continue;
     if (items.status[index] === 'd') figure.done += 1;
     if (items.status[index] === 'f') figure.failed += 1;
     figure.commandMs += Math.max(0, items.took[index] ?? 0);
@@ -206,9 +207,10 @@ const boundariesOf = (least: number, most: number): number[] => {
   return Array.from({ length: count + 1 }, (_, part) => (first + part) * step);
 };
 
-/** Covers the items that have ended. */
+/** Covers the current items that have ended. */
 export const timesOf = ({ items }: ReportData): Times => {
-  const ended = Float64Array.from(items.took.filter((took) => took >= 0)).sort();
+  const times = items.took.map((took, item) => (items.status[item] === 'e' ? -1 : took));
+  const ended = Float64Array.from(times.filter((took) => took >= 0)).sort();
   const at = (part: number): number =>
     ended[Math.min(ended.length - 1, Math.floor(ended.length * part))] ?? 0;
   const boundaries = boundariesOf(at(0), at(1));
@@ -223,7 +225,7 @@ export const timesOf = ({ items }: ReportData): Times => {
   }
   const sum = ended.reduce((total, took) => total + took, 0);
   const slow = ended.at(-SLOWEST) ?? 0;
-  const slowest = items.took
+  const slowest = times
     .flatMap((took, item) => (took >= slow ? [{ took, item }] : []))
     .sort((a, b) => b.took - a.took);
   return {

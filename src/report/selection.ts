@@ -45,7 +45,7 @@ const ranksOf = (texts: readonly string[]): Float64Array => {
 };
 
 /** Failures come first, because users look for them. */
-const STATUS_ORDER = 'frwd';
+const STATUS_ORDER = 'frwde';
 
 export class Selection {
   private readonly data: ReportData;

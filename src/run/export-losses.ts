@@ -41,7 +41,7 @@ export class ExportLosses {
     this.losses = new Losses(output);
   }
 
-  private async job(): Promise<JobReader | null> {
+  async job(): Promise<JobReader | null> {
     return this.dir === null ? null : (this.opened ??= findJob(this.dir));
   }
 
@@ -86,7 +86,7 @@ export class ExportLosses {
     for (const content of contentsOf(record, this.output)) {
       const path = join(this.output, content.path);
       const status = freshStatus(path);
-      if (status !== null && hasStamp(status, content) && this.tree.links(status, content))
+      if (status !== null && hasStamp(status, content) && this.tree.links(path, status, content))
         continue;
       const fault = await faultOfFile(path);
       if (fault !== null) reason ??= `${content.label} ${fault}`;

@@ -30,10 +30,19 @@ import type { ListOptions } from '../job/results/job-listing.ts';
 import type { Listing } from '../job/results/listing.ts';
 import { withProgress } from '../ports/reading-progress.ts';
 import { extractLog, type LogEntry } from '../job/logs/log-reader.ts';
-import { ExportNames, nearnessTo } from '../job/results/export-names.ts';
+import { ExportNames, nearnessTo, plainNamesIn } from '../job/results/export-names.ts';
 import { printMessage, printWarning } from '../terminal/output.ts';
 import type { ResultRecords } from '../job/results/records.ts';
+import {
+  folderOfEntry,
+  leftoverKindOf,
+  leftoverText,
+  type LeftoverKind,
+  type Present,
+} from './export-leftovers.ts';
 import { ExportLosses } from './export-losses.ts';
+import { hasViewsOf } from '../job/records.ts';
+import { faultOfFile } from '../job/store/damage.ts';
 import { LOST_RECORD } from '../job/store/losses.ts';
 
 /** Each file is synced, and a file system batches concurrent syncs. */
@@ -81,6 +90,8 @@ export interface ExportSource {
   readonly records: ResultRecords;
   /** Has all ended items, including those that are not exported, and `openItemsOfExport`. */
   readonly listing: Listing;
+  /** No earlier result is chosen, so a current one need not avoid its name. */
+  readonly isCurrentOnly: boolean;
   /** Removes what earlier exports of this job wrote for items that are not current. */
   readonly prunes: boolean;
   /** Omits the summary, unless it reports a fault. */
@@ -98,11 +109,21 @@ export const openItemsOfExport: NonNullable<ListOptions['alsoOpen']> = (ended) =
 };
 
 /** The items that decide the paths of `chosen`. Of two with one name, the current one gets the plain one. */
-function* rivalsOf(chosen: Iterable<ItemResult>, listing: Listing): Generator<ItemResult> {
-  const isNear = nearnessTo(chosen);
+function* rivalsOf(
+  chosen: Iterable<ItemResult>,
+  listing: Listing,
+  plainNames: ReadonlyMap<string, string>,
+): Generator<ItemResult> {
+  function* renamed(rows: Iterable<ItemResult>): Generator<ItemResult> {
+    for (const row of rows) {
+      const name = plainNames.get(row.item);
+      yield name === undefined ? row : { ...row, name };
+    }
+  }
+  const isNear = nearnessTo(renamed(chosen));
   for (const current of [true, false])
     if (listing.samples().some((sample) => sample.current === current))
-      for (const row of withProgress('choosing paths', listing.latest()))
+      for (const row of renamed(withProgress('choosing paths', listing.latest())))
         if (row.current === current && isNear(row)) yield row;
 }
 
@@ -175,6 +196,7 @@ class Export {
   private readonly exportedAtMs: number;
   private readonly source: ExportSource;
   private readonly names: ExportNames;
+  private readonly plainNames: ReadonlyMap<string, string>;
   private readonly begin: ReturnType<typeof beginnerIn>;
   /** Entries by their `stdout` path. Successive contents of one file share a directory. */
   private readonly occupants: ReturnType<typeof grouped>;
@@ -185,19 +207,22 @@ class Export {
   private readonly silent = new Map<string, { path: string; isRepair: boolean }>();
   /** The items whose files this export has written, or has checked for the user's changes. */
   private readonly checked = new Set<string>();
+  /** The chosen items that are not current. */
+  private readonly chosenEarlier = new Set<string>();
   readonly fresh = new Map<ManifestEntry, ItemLayout['directories']>();
   readonly refused: string[] = [];
   /** The entries of other jobs that have lost a file. */
-  readonly overwritten = new Set<ManifestEntry>();
+  private readonly overwritten = new Set<ManifestEntry>();
   readonly counts = { chosen: 0, cut: 0, missing: 0, removed: 0 };
 
   constructor(root: string, chosen: Iterable<ItemResult>, source: ExportSource) {
     this.written = readManifest(root);
-    this.tree = new ExportTree(root);
+    this.tree = new ExportTree(root, faultOfFile);
     this.losses = new ExportLosses(source, this.tree);
     this.exportedAtMs = this.tree.statusOf(MANIFEST)?.mtimeMs ?? 0;
     this.source = source;
-    this.names = new ExportNames(rivalsOf(chosen, source.listing));
+    this.plainNames = source.isCurrentOnly ? plainNamesIn(source.listing) : new Map();
+    this.names = new ExportNames(rivalsOf(chosen, source.listing, this.plainNames));
     this.guard = new ExportGuard(this.tree, this.written.values());
     this.begin = beginnerIn(root);
     this.occupants = grouped(this.written.values(), ({ paths }) => paths[0]);
@@ -271,10 +296,41 @@ class Export {
     return loss === null ? record : 'unusable';
   }
 
+  /**
+   * Moves the results of another input directory away from the names of the current ones. They are
+   * not replaced, because they may be of another batch, and the job may have freed their files.
+   */
+  async makeWay(): Promise<void> {
+    if (this.plainNames.size === 0) return;
+    const present = this.presentResults();
+    for (const item of this.plainNames.keys()) {
+      const folder = this.names.folderOf(item);
+      const occupants = this.occupants.get(`${folder}/stdout`) ?? [];
+      const entry = occupants.find(
+        (each) => present.get(each.item)?.current === false && !isBegun(each),
+      );
+      if (entry === undefined || this.isForeign(entry) || this.source.prunes) continue;
+      const aside = (path: string): string =>
+        `${folder}~${entry.item.slice(0, 12)}${path.slice(folder.length)}`;
+      const { paths, directories = [] } = entry;
+      const moved = { ...entry, paths: paths.map(aside), directories: directories.map(aside) };
+      await this.begin(moved);
+      for (const path of paths) this.guard.move(path, aside(path));
+      for (const path of moved.directories) this.tree.makeDirectory(path);
+      for (const path of everyPathOf(entry)) this.guard.remove(path);
+      this.written.set(entry.item, moved);
+      this.occupants.set(
+        `${folder}/stdout`,
+        occupants.filter((each) => each !== entry),
+      );
+    }
+  }
+
   async put(result: ItemResult): Promise<void> {
     const { tree, guard, names, counts, source } = this;
     const { item } = result;
     counts.chosen += 1;
+    if (!result.current) this.chosenEarlier.add(item);
     const before = this.written.get(item);
     const folder = names.folderOf(item);
     const of = attemptOf(result);
@@ -342,32 +398,44 @@ class Export {
     ];
   }
 
-  /** What `pick` takes from the present result of each item in the manifest. */
-  private ofWritten<T>(pick: (result: ItemResult) => T): Map<string, T> {
+  /** The present result of each item in the manifest. */
+  private presentResults(): Map<string, Present> {
     const items = new Set(Array.from(this.written.values(), ({ item }) => item));
-    const found = new Map<string, T>();
+    const found = new Map<string, Present>();
     for (const result of this.source.listing.latest())
-      if (items.has(result.item)) found.set(result.item, pick(result));
+      if (items.has(result.item))
+        found.set(result.item, { of: attemptOf(result), current: result.current });
     return found;
   }
 
-  /** The directories of this job's items that do not hold the item's present result. */
-  outdated(): string[] {
-    const { epoch } = this.source;
-    const attempts = this.ofWritten(attemptOf);
-    const entries = [...this.written.values()].filter((entry) =>
-      attempts.has(entry.item)
-        ? !this.isForeign(entry) && attempts.get(entry.item) !== entry.of
-        : entry.job === epoch,
-    );
-    return [...new Set(entries.map(({ paths }) => dirname(paths[0] ?? '')))];
+  /** The directories that hold neither a current result nor one that was asked for. */
+  leftovers(): Map<LeftoverKind, Set<string>> {
+    const present = this.presentResults();
+    const found = new Map<LeftoverKind, Set<string>>();
+    for (const entry of this.written.values()) {
+      const kind = leftoverKindOf(entry, present.get(entry.item), this.source.epoch);
+      if (kind === null || (kind === 'earlier' && this.chosenEarlier.has(entry.item))) continue;
+      const folder = folderOfEntry(entry);
+      if (this.tree.isDirectory(folder))
+        found.set(kind, (found.get(kind) ?? new Set<string>()).add(folder));
+    }
+    return found;
+  }
+
+  /** The number of overwritten results, without those of retired jobs in the same directory. */
+  async countOverwritten(): Promise<number> {
+    const entries = [...this.overwritten];
+    const job = entries.length === 0 ? null : await this.losses.job();
+    const epochs = [...new Set(entries.map((entry) => entry.job ?? ''))];
+    const retired = epochs.filter((epoch) => job !== null && hasViewsOf(job.directory, epoch));
+    return entries.filter((entry) => !retired.includes(entry.job ?? '')).length;
   }
 
   /** The entries that this job's items no longer need. One of an earlier release names no job. */
   private unwanted(): ManifestEntry[] {
     const { epoch, prunes } = this.source;
     if (!prunes || epoch === null) return [];
-    const known = this.ofWritten((result) => ({ of: attemptOf(result), current: result.current }));
+    const known = this.presentResults();
     return [...this.written.values()].filter(({ item, job, of }) => {
       const result = known.get(item);
       const isOwn = job === undefined ? result?.of === of : job === epoch;
@@ -426,13 +494,14 @@ export const exportResults = async (
   if (run.written.size === 0) await run.tree.put(MANIFEST, { bytes: Buffer.alloc(0) });
   const { guard } = run;
   try {
+    await run.makeWay();
     await forEachConcurrently(withProgress('exporting', chosen), (result) => run.put(result));
     await run.finish();
   } finally {
     warnOf('files that you wrote or changed were in the way, and are now', typed, guard.moved);
   }
   const { mended } = guard;
-  const { fresh, refused, overwritten } = run;
+  const { fresh, refused } = run;
   const { cut, missing, removed } = run.counts;
   const omitted = missing + refused.length + run.losses.found.length;
   const known = run.counts.chosen - fresh.size - omitted;
@@ -443,19 +512,20 @@ export const exportResults = async (
     mended > 0 && `${plural(mended, 'file')} there had been cut short`,
     missing > 0 &&
       `${plural(missing, 'result')} could not be read${await run.losses.adviceForUnread()}`,
-    cut > 0 && `${plural(cut, 'output')} had been cut (--max-output keeps more)`,
+    cut > 0 &&
+      `${plural(cut, 'output')} had been cut (a run with --rerun changed and a higher --max-output keeps more)`,
   ];
   if (source.isQuiet !== true || mended + missing + cut > 0)
     await printMessage(`flockstep: ${parts.filter(Boolean).join('; ')}\n`);
   warnOf('files that you changed were left as they are', typed, [...guard.kept]);
-  warnOf(
-    'these directories still hold older results, as their items are unfinished or were left out',
-    typed,
-    run.outdated(),
-  );
-  if (overwritten.size > 0)
+  for (const [kind, folders] of run.leftovers()) {
+    const text = await leftoverText(kind, await run.losses.job(), { output: source.output, typed });
+    warnOf(text, typed, [...folders]);
+  }
+  const overwritten = await run.countOverwritten();
+  if (overwritten > 0)
     printWarning(
-      `this has replaced ${plural(overwritten.size, 'result')} that another job had exported to ` +
+      `this has replaced ${plural(overwritten, 'result')} that another job had exported to ` +
         `${printable(typed)}; give each job a directory of its own`,
     );
   for (const text of [...refused, ...(await run.losses.conclude())])

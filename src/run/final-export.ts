@@ -62,7 +62,16 @@ const exportCurrent = async (typed: string, { output, dir, quiet }: Settings): P
     for (const row of listing.latest(['done'])) if (row.status === 'done' && row.current) yield row;
   }
   const records = new ResultRecords(output);
-  const source = { output, dir, epoch, records, listing, prunes: false, isQuiet: quiet };
+  const source = {
+    output,
+    dir,
+    epoch,
+    records,
+    listing,
+    isCurrentOnly: true,
+    prunes: false,
+    isQuiet: quiet,
+  };
   return (await exportResults(typed, { [Symbol.iterator]: rows }, source)) === 0;
 };
 

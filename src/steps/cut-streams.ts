@@ -11,7 +11,7 @@ import { join } from 'node:path';
 import { cachedStatus } from '../fs/file-stamp.ts';
 
 export const REMEDY_FOR_CUT =
-  'run the step that printed it again with --rerun all and a higher --max-output, or let it write into {out}';
+  'run the step that printed it again with --rerun changed and a higher --max-output, or let it write into {out}';
 
 /** `wc -c` reads a file only if its size is a multiple of the page size. */
 const PLACEHOLDER = '[flockstep: --max-output has cut this output]\n'.padEnd(65_536);

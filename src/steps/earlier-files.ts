@@ -8,7 +8,9 @@ import type { ResultRecords } from '../job/results/records.ts';
 import { contentsOf } from '../job/store/contents.ts';
 import { faultOfFile } from '../job/store/damage.ts';
 import { Losses } from '../job/store/losses.ts';
+import { noteNeeded } from '../job/store/needed.ts';
 import { remakeAdvice } from '../job/store/remake-line.ts';
+import { attemptKey, type Attempt } from '../job/store/short-keys.ts';
 import { TO_REMAKE, type Loss } from '../ports/store.ts';
 import { contentDigest } from '../records/content.ts';
 import { HOST_PATH_BYTES_MAX } from '../records/limits.ts';
@@ -28,17 +30,22 @@ export const withRemakeAdvice = async (
   `${text}${TO_REMAKE}${remakeAdvice(await findJob(job.directory), job.name, state)}`;
 
 /** For a record whose files are not all visible. Null if they may still appear, and `mayWait`. */
-export const lossText = async (
-  job: EarlierJob,
-  record: Result,
-  mayWait: boolean,
-): Promise<string | null> => {
+export const lossOf = (job: EarlierJob, record: Result, mayWait: boolean): Loss | null => {
   const loss = new Losses(job.output).ofRecord(record);
   const isRecent = Date.now() < (record.startedAt ?? 0) + record.durationMs + SETTLED_MS;
   const mayAppear = loss?.state === 'lost' && isRecent && !job.directory.keepsOwnTime();
-  if (loss === null || (mayWait && mayAppear)) return null;
-  const text = `${record.name ?? 'a result'} in ${job.name} is ${loss.state}: ${loss.reason}`;
-  return withRemakeAdvice(text, job, loss.state);
+  return mayWait && mayAppear ? null : loss;
+};
+
+/** Makes those of the job's attempts lost that are freed. Resolves to false if they stay freed. */
+export const askForFreed = async (
+  job: EarlierJob,
+  attempts: readonly Attempt[],
+): Promise<boolean> => {
+  const { files } = new Losses(job.output).freed;
+  const keys = attempts.map(attemptKey).filter((key) => files.has(key));
+  const epoch = attempts[0]?.epoch;
+  return epoch === undefined || keys.length === 0 || noteNeeded(job.directory, epoch, keys);
 };
 
 /** Null unless the stored file is intact and of at most `maxBytes`. `faultOfFile` then tells why. */

@@ -5,6 +5,7 @@ import { overlapping } from '../inputs/files/overlapping-reads.ts';
 import { isCoordination } from '../job/locate.ts';
 import { portsOf } from '../job/open.ts';
 import { ResultRecords } from '../job/results/records.ts';
+import { ContentIndex } from '../job/store/content-index.ts';
 import { endedResult } from '../job/results/rows.ts';
 import { openCount } from '../job/rules/why.ts';
 import { readStep, type Problem, type StepEnd } from '../job/step-record.ts';
@@ -16,13 +17,13 @@ import type { Parameters } from '../records/items/item.ts';
 import { placeOf } from '../records/items/values.ts';
 import { VISIBILITY_TIMEOUT_MS } from '../records/limits.ts';
 import { MemberWatch } from '../steering/member-watch.ts';
-import { plural } from '../words/words.ts';
+import { plural, shellWords } from '../words/words.ts';
 import { goesOn, hasUnendedMaster, readActivity, type Activity } from './activity.ts';
 import { readList } from './lists.ts';
 import { isCut } from '../records/result.ts';
 import { REMEDY_FOR_CUT } from './cut-streams.ts';
 import { outputDigest } from './output.ts';
-import { endingsDigest, namesText, problem, problemsBefore } from './problems.ts';
+import { endingsDigest, namesText, problem, problemsBefore, refusalIn } from './problems.ts';
 import { goneError, type EarlierJob } from './step.ts';
 import { invariant } from '../records/assert.ts';
 import { shardOf } from '../ledger/rules/ledger.ts';
@@ -53,6 +54,9 @@ export interface Conclusion {
   /** The items that have no result because of a failure, here or in a step before. */
   readonly missing: readonly Named[];
 }
+
+/** Its columns are unknown, so it may belong to any group. */
+const REFUSED_INPUT: Named = { name: 'a refused input', parameters: [] };
 
 export const rowOf = (ended: EndedItem): Row => {
   const { epoch, item, token, state, status, ending, isCurrent } = ended;
@@ -272,8 +276,17 @@ export class EarlierResults {
       );
   }
 
+  /** No listing shows a damaged record, so the advised run finds one only without the job's index. */
+  private async adviceForLost(mayWrite: boolean): Promise<string> {
+    const { name, directory } = this.job;
+    const index = new ContentIndex(directory, this.follower.epoch ?? '');
+    if (mayWrite) await index.discard();
+    const verify = `\`${shellWords(['flockstep', 'verify', name, '--contents'])}\` and then `;
+    return `${index.list().parts.length > 0 ? verify : ''}--rerun changed in that step makes them again`;
+  }
+
   /** Call this after the last poll. Throws E_EARLIER_GONE. */
-  async conclude(): Promise<Conclusion> {
+  async conclude({ mayWrite }: { readonly mayWrite: boolean }): Promise<Conclusion> {
     const { name, directory } = this.job;
     const { activity } = this;
     invariant(activity !== null, 'the earlier job was polled');
@@ -286,13 +299,15 @@ export class EarlierResults {
     const lost = lacking.filter(({ isFailed }) => !isFailed).map((row) => row.name);
     const why = this.whyUnfinished(activity);
     const problems = this.isCurrent ? await problemsBefore(directory, name) : [];
+    const refusal = await refusalIn(activity);
+    if (refusal !== null) problems.push(problem('failed', `${name} ${refusal}`));
     if (why === '' && problems.length === 0) this.warnOfLeftOut();
     if (why !== '') problems.push(problem('unfinished', `${name} ${why}`));
     else if (lost.length > 0)
       problems.push(
         problem(
           'failed',
-          `${name} has lost the results of ${namesText(lost)} (--rerun changed in that step makes them again)`,
+          `${name} has lost the results of ${namesText(lost)} (${await this.adviceForLost(mayWrite)})`,
         ),
       );
     if (failed.length > 0)
@@ -304,7 +319,8 @@ export class EarlierResults {
         ),
       );
     const endings = await endingsDigest(activity, this.follower.states());
-    const missing = [...lacking, ...(await this.missingBefore())];
+    const refused = refusal === null ? [] : [REFUSED_INPUT];
+    const missing = [...lacking, ...refused, ...(await this.missingBefore())];
     return { read: { position: activity.position, endings }, problems, missing };
   }
 }

@@ -25,10 +25,12 @@ import { clone, LinkedFiles } from './large-files.ts';
 import { readList, type ListPlace } from './lists.ts';
 import { layoutOf, type LinkTargets } from './output.ts';
 import { goneError, type EarlierJob, type Step } from './step.ts';
-import { NOT_RUN } from '../ports/store.ts';
+import { NEEDED } from '../job/store/losses.ts';
+import { NOT_RUN, type Loss } from '../ports/store.ts';
 import {
+  askForFreed,
   hasItsFiles,
-  lossText,
+  lossOf,
   readLinkTargets,
   readStored,
   withRemakeAdvice,
@@ -38,6 +40,18 @@ const LOOK_AGAIN_MS = 200;
 
 /** The item cannot run, and the others can. */
 export class Refusal extends Error {}
+
+/** An item needs a result whose files are gone. */
+class LostInput extends Refusal {
+  readonly job: EarlierJob;
+  readonly loss: Loss;
+
+  constructor(name: string, job: EarlierJob, loss: Loss) {
+    super(name);
+    this.job = job;
+    this.loss = loss;
+  }
+}
 
 /** Unlike `findDamage`, `findCutRead` leaves the directory fit for further commands. */
 type Made =
@@ -156,7 +170,7 @@ export class InputDirectories {
         }
     } catch (error) {
       target.cut.end();
-      if (error instanceof Refusal) return { refusal: NOT_RUN + error.message };
+      if (error instanceof Refusal) return { refusal: NOT_RUN + (await this.explain(error, from)) };
       throw error;
     }
     const findDamage = async (): Promise<string | null> => {
@@ -170,6 +184,25 @@ export class InputDirectories {
       findDamage,
       findCutRead: () => target.cut.findRead(),
     };
+  }
+
+  /** Asks for every freed result of the item at once, so that one rerun of each job remakes them all. */
+  private async explain(refusal: Refusal, from: References): Promise<string> {
+    if (!(refusal instanceof LostInput)) return refusal.message;
+    const members = [...(await this.membersOf(from))];
+    let { loss } = refusal;
+    for (const [at, job] of this.step.from.entries()) {
+      const attempts = members.flatMap((member) => {
+        const { epoch, item, token } = member.from[at] ?? {};
+        return epoch === undefined || item === undefined || token === undefined
+          ? []
+          : [{ epoch, item, token }];
+      });
+      const isAsked = await askForFreed(job, attempts);
+      if (isAsked && job === refusal.job && loss.state === 'freed') loss = NEEDED;
+    }
+    const text = `${refusal.message} in ${refusal.job.name} is ${loss.state}: ${loss.reason}`;
+    return withRemakeAdvice(text, refusal.job, loss.state);
   }
 
   private async membersOf(from: References): Promise<Iterable<Member>> {
@@ -195,8 +228,8 @@ export class InputDirectories {
       if (!isCoordination(directory.root)) throw goneError(name);
       if ((await findJob(directory))?.view.epoch !== epoch)
         throw goneError(name, 'was replaced by another job');
-      const loss = record && (await lossText(job, record, !isLast));
-      if (loss !== null) throw new Refusal(loss);
+      const loss = record && lossOf(job, record, !isLast);
+      if (loss !== null) throw new LostInput(record?.name ?? 'a result', job, loss);
       return null;
     });
   }

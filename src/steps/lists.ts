@@ -26,7 +26,13 @@ export const storeList = async (
   if (place === null) return digest;
   const path = layout.input(place.epoch, digest);
   await place.directory.makeDirectory(dirname(path));
-  await place.directory.createOnce(path, bytes, { maxBytes: LIST_BYTES_MAX });
+  const create = () => place.directory.createOnce(path, bytes, { maxBytes: LIST_BYTES_MAX });
+  const found = await create();
+  // A damaged list would fail its items in every later run.
+  if (found.outcome === 'exists' && !bytes.equals(found.bytes)) {
+    await place.directory.remove(path);
+    await create();
+  }
   return digest;
 };
 

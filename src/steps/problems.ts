@@ -8,6 +8,7 @@ import { yieldIfDue } from '../fs/listing.ts';
 import { followLink, readStep, type Problem, type StepEnd } from '../job/step-record.ts';
 import type { ShardState } from '../ledger/rules/ledger.ts';
 import { isSelected } from '../ledger/rules/selection.ts';
+import { readRefusal } from '../ledger/selection/selections.ts';
 import { boundedText, FlockstepError } from '../records/errors.ts';
 import { shortened } from '../words/error-text.ts';
 import { compareNames } from '../words/name-order.ts';
@@ -16,6 +17,7 @@ import { goesOn, hasUnendedMaster, readActivity, type Activity } from './activit
 
 const NAMES_SHOWN = 5;
 const NAME_BYTES_SHOWN = 60;
+const REFUSAL_BYTES_SHOWN = 200;
 /** The limit of the schema. */
 const PROBLEMS_MAX = 64;
 
@@ -40,11 +42,21 @@ export const distinct = (problems: readonly Problem[]): Problem[] =>
     .toSorted((a, b) => Number(isUnfinished([b])) - Number(isUnfinished([a])))
     .slice(0, PROBLEMS_MAX);
 
+/** Continues the name of a job. Null unless its latest inputs include one that it has refused. */
+export const refusalIn = async ({ job, isCurrent }: Activity): Promise<string | null> => {
+  const first =
+    job === null || !isCurrent ? null : await readRefusal(job.directory, job.view.epoch);
+  if (first === null) return null;
+  const example = first === '' ? '' : ` (${shortened(first, REFUSAL_BYTES_SHOWN, 'beginning')})`;
+  return `has refused an input${example}; correct or remove each refused input, and repeat its line`;
+};
+
 /** Stays the same over a run that changes no item. It does not depend on the order of the items. */
 export const endingsDigest = async (
-  { job, state, isCurrent }: Activity,
+  activity: Activity,
   states: readonly ShardState[],
 ): Promise<string> => {
+  const { job, state, isCurrent } = activity;
   let sum = 0n;
   for (const { items, selection } of isCurrent ? states : [])
     for (const [item, each] of items) {
@@ -53,7 +65,9 @@ export const endingsDigest = async (
       await yieldIfDue();
     }
   const problems = job === null ? [] : (await readStep(job.directory))?.end?.problems;
-  return hash('sha256', JSON.stringify([job?.view.epoch, state?.phase, `${sum}`, problems]));
+  const refused = (await refusalIn(activity)) === null ? [] : ['refused'];
+  const facts = [job?.view.epoch, state?.phase, `${sum}`, problems, ...refused];
+  return hash('sha256', JSON.stringify(facts));
 };
 
 const hasChanged = async (

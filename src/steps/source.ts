@@ -15,6 +15,7 @@ import type {
   StepSource,
 } from '../ports/inputs.ts';
 import type { Log } from '../ports/log.ts';
+import { NOT_COUNTED } from '../ports/store.ts';
 import type { Parameters } from '../records/items/item.ts';
 import type { ScanContext } from './following.ts';
 import { awaitVisible, InputDirectories } from './input-directory.ts';
@@ -159,6 +160,20 @@ class StepInJob implements EnteredStep {
   }
 
   async layOut(
+    item: string,
+    results: ResultsToLayOut | undefined,
+    isOver: () => boolean,
+  ): Promise<LaidOut> {
+    const laidOut = await this.layOutBoth(item, results, isOver);
+    if ('refusal' in laidOut) return laidOut;
+    const findDamage = async (): Promise<string | null> => {
+      const damage = await laidOut.findDamage();
+      return damage === null ? null : NOT_COUNTED + damage;
+    };
+    return { ...laidOut, findDamage };
+  }
+
+  private async layOutBoth(
     item: string,
     results: ResultsToLayOut | undefined,
     isOver: () => boolean,

@@ -128,8 +128,9 @@ export class StepScan {
 
   private async conclude(): Promise<StepEnd['read']> {
     const conclusions: Conclusion[] = [];
+    const mayWrite = this.context.place !== null;
     for (const each of this.earlier)
-      conclusions.push(await this.context.persist(() => each.conclude()));
+      conclusions.push(await this.context.persist(() => each.conclude({ mayWrite })));
     this.problems.push(...conclusions.flatMap(({ problems }) => problems));
     this.missing = conclusions.flatMap(({ missing }) => missing);
     return conclusions.map(({ read }) => read);

@@ -25,7 +25,7 @@ export interface WorkContext {
   readonly versions?: VersionsContext | undefined;
   readonly emit: (event: MasterEvent) => void;
   /** Stores that the selection lacks an input. */
-  readonly markRefused?: () => Promise<void>;
+  readonly markRefused?: (text: string) => Promise<void>;
   /**
    * Waits for a valid proof of the lock, which is required to make a result visible. Rejects if there
    * will be none again, because control, the proof or membership was lost.

@@ -55,7 +55,7 @@ export interface ImportContext {
   /** If null, a watched job ends only when it is stopped. */
   readonly watchIdleMs: number | null;
   readonly emit: (event: MasterEvent) => void;
-  readonly markRefused?: () => Promise<void>;
+  readonly markRefused?: (text: string) => Promise<void>;
   readonly nudge: () => void;
   readonly warn?: (text: string) => void;
   readonly versions?: Pick<VersionsContext, 'beforeScan'> | undefined;
@@ -354,7 +354,7 @@ export class InputImport {
       if (this.batch.length >= BATCH) await this.flush();
       return;
     }
-    if (this.refused.size === 0) await this.context.markRefused?.();
+    if (this.refused.size === 0) await this.context.markRefused?.(`${entry.name}: ${entry.text}`);
     this.refused.add(entry.name);
     counters.refusedInputs += 1;
     if (counters.refused.length < REFUSED_INPUTS_LISTED)

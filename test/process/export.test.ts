@@ -1,8 +1,11 @@
 /** `results --export` gives the files as the command left them, and keeps its directory right. */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
+import { syncBuiltinESMExports } from 'node:module';
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
+import { digestOf, ExportGuard } from '../../src/job/results/export-guard.ts';
+import { ExportTree } from '../../src/job/results/export-tree.ts';
 import { command } from '../support/command.ts';
 import { makeGround } from './cli-helpers.ts';
 import { Shell } from './pipeline-helpers.ts';
@@ -84,7 +87,7 @@ test('--current removes only what this job has exported, and another job is not 
   const said = await call('results', 'own', '--current', '--export', 'ex');
   assert.match(
     said,
-    /^flockstep: 0 results written to ex, 2 there already; 2 results removed[^\n]*\n$/,
+    /^flockstep: 0 results written to ex, 2 there already; 2 results removed.*\n.*of another job.*: ex\/theirs\n$/,
   );
   const left = ['.flockstep-export', '.flockstep-export~', 'both', 'noted', 'theirs'];
   assert.deepEqual(fs.readdirSync(at('')).toSorted(), left);
@@ -171,4 +174,87 @@ test('a relative link out of {out} resolves in an export, and verify sees a file
   const { status, stdout } = await command(['verify', 'flockstep-out'], { cwd: at('..') });
   assert.equal(status, 1);
   assert.match(stdout, /"large" .* has 5 bytes instead of 2000000/);
+});
+
+test('the current result has the plain name, and whatever else stays is named', async (t) => {
+  const shell = new Shell(t);
+  const run = ['run --quiet --input now --output o --export e', 'cat {}'] as const;
+  const exportFrom = async (batch: string): Promise<string> => {
+    shell.remove('now');
+    fs.symlinkSync(batch, join(shell.path, 'now'));
+    return (await shell.expect(0, ...run)).stderr;
+  };
+  for (const name of ['v1/a', 'v1/gone', 'v2/a', 'v2/b']) shell.write(name, `${name}\n`);
+  await exportFrom('v1');
+  const [, advised = '', aside = ''] =
+    /`flockstep (.*)` removes them\): (e\/a~\w+), e\/gone\n$/.exec(await exportFrom('v2')) ?? [];
+  assert.deepEqual(
+    [shell.lines('e/a/stdout'), shell.lines(`${aside}/stdout`)],
+    [['v2/a'], ['v1/a']],
+  );
+  assert.doesNotMatch((await shell.expect(0, advised)).stderr, /warning/);
+  assert.deepEqual(fs.readdirSync(join(shell.path, 'e')).toSorted(), [
+    '.flockstep-export',
+    'a',
+    'b',
+  ]);
+
+  await shell.expect(0, 'gc o --yes --retire');
+  shell.remove('v2/b');
+  assert.match(await exportFrom('v2'), /^[^\n]*one that was retired or removed: e\/b\n$/);
+  shell.remove('e/b');
+  assert.equal(await exportFrom('v2'), '');
+});
+
+const isRoot = process.geteuid?.() === 0;
+
+test(
+  'all files get the group of a setgid directory',
+  { skip: !isRoot && 'needs root' },
+  async (t) => {
+    const { call, at } = jobOn(t);
+    fs.mkdirSync(at(''));
+    fs.chownSync(at(''), 0, 4242);
+    fs.chmodSync(at(''), 0o2770);
+    const script = 'seq 400000 | tee {out}/large; echo {} >{out}/small';
+    await call('run', '--export', 'ex', '--', 'sh', '-c', script, ':::', 'a');
+    for (const name of ['stdout', 'large', 'small'])
+      assert.equal(fs.statSync(at(`a/${name}`)).gid, 4242, name);
+    assert.match(fs.readFileSync(at('a/large'), 'utf8'), /^1\n[\d\n]+\n400000\n$/);
+  },
+);
+
+test(
+  'a large file is checked if links are refused on its own device',
+  { skip: !isRoot && 'needs root' },
+  async (t) => {
+    const shell = new Shell(t);
+    await shell.expect(0, 'run --output o', 'seq 400000 >{out}/large; : {}', ':::', 'a');
+    shell.before = `f=$(find o/files -type f); touch -r $f time; printf X 1<>$f; touch -r time $f; mkdir e
+    exec unshare --mount sh -c 'mount --bind e e && exec "$@"' sh "$@"`;
+    assert.match((await shell.expect(1, 'results o --export e')).stderr, /a is lost.*is damaged/);
+  },
+);
+
+test('a file that grows while it is compared belongs to the user', async (t) => {
+  const { path: root } = makeGround(t, 0);
+  const tree = new ExportTree(root);
+  const bytes = Buffer.from('result\n');
+  await tree.put('f', { bytes });
+  const guard = new ExportGuard(tree, [
+    { item: '', of: '', paths: ['f'], digests: [digestOf({ bytes })] },
+  ]);
+  // A client with cached attributes shows the old size until the file has been read.
+  const cached = tree.statusOf('f');
+  fs.appendFileSync(join(root, 'f'), 'note\n');
+  const read = t.mock.method(fs, 'readSync');
+  syncBuiltinESMExports();
+  t.after(syncBuiltinESMExports);
+  const statusOf = tree.statusOf.bind(tree);
+  t.mock.method(tree, 'statusOf', (path: string) =>
+    path === 'f' && read.mock.callCount() === 0 ? cached : statusOf(path),
+  );
+  await guard.put('f', { bytes: Buffer.from('newer\n') }, false);
+  read.mock.restore();
+  assert.equal(fs.readFileSync(join(root, 'f.yours'), 'utf8'), 'result\nnote\n');
 });

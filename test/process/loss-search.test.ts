@@ -69,7 +69,7 @@ test('a cut table, and a record that was found damaged, are noticed after a sear
   assert.deepEqual([await search(), await search(), await sparesLedger()], [0, 'spared', true]);
 
   const index = new ContentIndex(job.directory, job.view.epoch);
-  const mark = job.directory.hostPath(`epochs/${job.view.epoch}/derived/contents/whole-`);
+  const mark = job.directory.hostPath(`epochs/${job.view.epoch}/derived/contents-2/whole-`);
   // A search that has overlapped with the discarding writes its mark afterwards.
   sh(`cp ${mark}* .`);
   await index.discard();

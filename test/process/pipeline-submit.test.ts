@@ -28,6 +28,15 @@ test('a plain run submits the steps behind it, except one that has been run sinc
   assert.deepEqual(lines('ran'), ['new', 'new']);
 });
 
+test('a submit with nothing to run tells the next step that an input is no longer refused', (context) => {
+  const { run, lines } = setUp(context);
+  run(`set -e; mkdir fq; echo ann >fq/ann; ln -s none fq/bob
+    flockstep run --input fq --output a -- cat {} || [ $? = 1 ]
+    rm fq/bob; flockstep submit --input fq --output a -- cat {}; flockstep wait a
+    flockstep submit --from a --gather --output b -- cat {}/ann/stdout`);
+  assert.equal(lines('queue').length, 2, 'one batch job records the inputs of the first step');
+});
+
 test('a step waits behind queued batch jobs on Slurm, but not on PBS or if they never start', async (context) => {
   const { root, run } = setUp(context);
   run('flockstep submit --output a -- echo ::: x && flockstep submit --from a --output b -- ls');

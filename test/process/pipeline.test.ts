@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { cpSync, existsSync, readdirSync, renameSync } from 'node:fs';
+import { cpSync, existsSync, readdirSync, renameSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -131,6 +131,30 @@ test('a gather that is refused for a lost record advises no retry, and its expor
   assert.match(stderr, /this export removes nothing/);
 });
 
+test('a refused input counts as failed in every later step and for wait, until it is removed', async (context) => {
+  const shell = new Shell(context);
+  const first = ['run --input in --output a', 'cat {}'] as const;
+  const second = ['run --from a --output b --export e', 'cat {}/stdout'] as const;
+  const gather = ['run --from b --gather --output c', 'cat {}/*/stdout >>merged'] as const;
+  for (const name of ['ann', 'bob']) shell.write(`in/${name}`, `${name}\n`);
+  for (const [line, script] of [first, second]) await shell.expect(0, line, script);
+  // No item changes, so only the refusal tells the later steps.
+  symlinkSync('none', join(shell.path, 'in/cat'));
+  await shell.expect(1, ...first);
+  assert.match((await shell.expect(1, 'wait a')).stderr, /has refused an input \(cat: /);
+  await shell.expect(75, 'wait b');
+  shell.remove('in/bob');
+  symlinkSync('none', join(shell.path, 'in/bob'));
+  await shell.expect(1, ...first);
+  assert.doesNotMatch((await shell.expect(1, ...second)).stderr, /removes them/);
+  assert.match((await shell.expect(1, ...gather)).stderr, /a has refused.*nothing is gathered/);
+  await shell.expect(0, 'results b --current --export e');
+  assert.deepEqual([shell.lines('e/bob/stdout'), shell.lines('merged')], [['bob'], []]);
+  for (const name of ['bob', 'cat']) shell.remove(`in/${name}`);
+  for (const [line, script] of [first, second, gather]) await shell.expect(0, line, script);
+  assert.deepEqual(shell.lines('merged'), ['ann']);
+});
+
 test('every name gets one directory of its own in a group, and wrong pipelines are refused', async (context) => {
   const shell = new Shell(context);
   const names = [
@@ -189,10 +213,10 @@ test('a command that reads a cut standard output fails, and one that reads only 
   // The pipe would hide a failure of `cat`.
   const counting = ['run --print --from a --gather --output c', 'cat {}/*/stdout | wc -l'] as const;
   const { stderr } = await shell.expect(1, ...counting);
-  assert.match(stderr, /failed: the file stdout of 100000 in a is cut/);
+  assert.match(stderr, /failed: not counted: the file stdout of 100000 in a is cut/);
   const third = await shell.expect(1, 'run --from b --output d', 'wc -c <{}/stdout~ | cat');
-  assert.match(third.stderr, /failed: the file stdout~ of 100000 in b is cut/);
-  await shell.expect(0, 'run --output a --rerun all', ...first);
+  assert.match(third.stderr, /failed: not counted: the file stdout~ of 100000 in b is cut/);
+  await shell.expect(0, 'run --output a --rerun changed', ...first);
   assert.equal((await shell.expect(0, ...counting)).stdout, '100003\n');
 });
 

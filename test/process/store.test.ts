@@ -292,3 +292,59 @@ test('a result that comes out equal gives its stored file a new time', async (co
   await expect(0, 'run --rerun all --rerun changed --output o SCRIPT ::: ann', WRITE);
   assert.equal(sh('find o/files -type f -mtime -1 | wc -l'), '1');
 });
+
+test('the freed results that a later step needs are lost, and only they are remade', async (context) => {
+  const { expect, sh, states } = project(context);
+  const first = 'run --rerun changed --output a SCRIPT ::: x y ::: 1 2';
+  const script = 'echo {1}{2} | tee -a ran >{out}/f';
+  await expect(0, first, script);
+  await expect(0, 'gc a --files --yes');
+  const reading = 'cat {}/*/f >>got';
+  const group = 'run --rerun changed --from a --group-by 1 --output b SCRIPT';
+  await expect(0, 'run --dry-run --from a --group-by 1 --output b SCRIPT', reading);
+  assert.deepEqual(new Set(await states('a')), new Set(['freed']));
+  await expect(0, first.replace('x y', 'x'), script);
+  assert.match((await expect(1, group, reading)).stderr, /is lost.*--rerun changed --output a/);
+  assert.deepEqual(await states('a'), ['lost', 'lost', 'freed', 'freed']);
+  sh(': >ran');
+  await expect(0, first, script);
+  assert.equal(sh('sort ran | xargs'), 'x1 x2');
+  await expect(0, first.replace('x y', 'x'), script);
+  await expect(0, group, reading);
+  assert.equal(sh('xargs <got'), 'x1 x2');
+});
+
+test('a higher --max-output makes only a cut result lost, also in a job with an index', async (context) => {
+  const { expect, sh } = project(context);
+  const values = Array.from({ length: 260 }, (_, at) => at + 1).join(' ');
+  const run = (options: string) =>
+    expect(0, `run ${options} --output o SCRIPT ::: 9999 ${values}`, 'echo {} >>ran; seq {}');
+  await run('--max-output 1K');
+  sh(': >ran');
+  await run('--max-output 1K --rerun changed');
+  assert.equal(sh('cat ran'), '');
+  assert.match(
+    (await run('--max-output 1M')).stderr,
+    /1 result is lost: 9999 \(its output was cut/,
+  );
+  await run('--max-output 1M --rerun changed');
+  assert.equal(sh('cat ran'), '9999');
+
+  // No listing shows an emptied record, so the step that finds it must see to the advised run.
+  sh(`: >$(grep -rl '"name":"7"' o/results); : >ran`);
+  const gather = 'run --from o --gather --output g -- true';
+  assert.match((await expect(0, `run --dry-run ${gather.slice(4)}`)).stderr, /verify o --contents/);
+  assert.match((await expect(1, gather)).stderr, /lost the results of 7 \(--rerun changed/);
+  await run('--max-output 1M --rerun changed');
+  assert.equal(sh('cat ran'), '7');
+});
+
+test('an item runs again after a shared file was changed under it and restored', async (context) => {
+  const { expect, sh } = project(context);
+  const line = 'run --rerun changed --with ref=genome --output o SCRIPT ::: ann';
+  const script = ': {ref} {}; [ -e once ] || { : >once; sh edit; }';
+  sh('echo old >genome; echo "echo mistake >genome" >edit');
+  assert.match((await expect(1, line, script)).stderr, /again with --rerun changed/);
+  sh('echo old >genome');
+  await expect(0, line, script);
+});

@@ -127,7 +127,7 @@ test('totals leave out pauses; progress counts each item where it ended', () => 
   const spans = spansOf(data);
   const totals = totalsOf(data, spans);
   assert.deepEqual(totals, {
-    ...{ done: 3, failed: 1, running: 0, waiting: 1, wallMs: hour + 6000 },
+    ...{ done: 3, failed: 1, running: 0, waiting: 1, earlier: 0, wallMs: hour + 6000 },
     ...{ pausedMs: hour - 4000, commandMs: 13_000, atOnce: 1.3 },
   });
   assert.equal(headlineOf({ state: 'stopped' }, totals), 'Stopped: 3 done, 1 failed, 1 left');
@@ -339,4 +339,14 @@ test('a Python call shows its result or its error, and nothing that only its exe
     ['result.x'],
   );
   assert.deepEqual(data.lines, ['', 'KeyError: 2']);
+});
+
+test('an earlier result is listed as such, and counts in no figure', () => {
+  const earlier = result('old', { current: false, startedAt: BEGAN - 9000, durationMs: 5000 });
+  const data = reportData(facts([result('new'), earlier]));
+  const totals = totalsOf(data, spansOf(data));
+  assert.equal(data.items.status, 'de');
+  assert.equal(headlineOf(data, totals), 'Finished: 1 item done');
+  assert.deepEqual([totals.earlier, totals.wallMs, totals.commandMs], [1, 1000, 1000]);
+  assert.deepEqual([timesOf(data).maxMs, hostsOf(data)[0]?.commandMs], [1000, 1000]);
 });

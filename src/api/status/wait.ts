@@ -9,6 +9,7 @@ import { arrivedMasters } from '../../job/why/masters.ts';
 import { FlockstepError, knownCode } from '../../records/errors.ts';
 import type { Status } from '../../records/generated/status.ts';
 import type { AllocationEnd } from '../../records/record-kinds.ts';
+import { readRefusal } from '../../ledger/selection/selections.ts';
 import { readLogEnd } from '../../steering/log.ts';
 import { MemberWatch } from '../../steering/member-watch.ts';
 import { areAllStuck, statusBeforeJob, stuckText } from '../../text/allocations.ts';
@@ -16,8 +17,8 @@ import { statusOf } from '../../job/status-record.ts';
 import { StatusFollower } from './follower.ts';
 import { readEarlierSteps } from '../../steps/overview.ts';
 import { statusWithSteps } from '../../text/steps.ts';
-import { errorOf, problemsBefore } from '../../steps/problems.ts';
-import { goesOn } from '../../steps/activity.ts';
+import { errorOf, problemsBefore, refusalIn } from '../../steps/problems.ts';
+import { goesOn, readActivity } from '../../steps/activity.ts';
 
 const POLL_MS = 500;
 /**
@@ -35,6 +36,8 @@ interface Verdict {
   readonly isFinal: boolean;
   /** For how long it must hold otherwise, if that is longer than usual. */
   readonly confirmMs?: number;
+  /** Continues "the job" if it has refused an input, which counts as a failed item. */
+  readonly refusal?: string;
 }
 
 const failure = (code: string, text: string, isFinal = false): Verdict => {
@@ -146,10 +149,13 @@ const judge = async (
     !hasSubmittedEnd && (await arrivedMasters(directory, job?.view ?? null)).length > 0;
   if (hasArrivals) return null;
   const error = verdict.error ?? (from && errorOf(await problemsBefore(directory)));
+  const hasRefused = job !== null && (await readRefusal(directory, job.view.epoch)) !== null;
+  const refusal = hasRefused ? await refusalIn(await readActivity(directory)) : null;
   return {
     ...verdict,
+    ...(refusal !== null && { refusal }),
     error,
-    exitCode: error?.exitCode ?? verdict.exitCode,
+    exitCode: error?.exitCode ?? Math.max(verdict.exitCode, refusal === null ? 0 : 1),
     status: statusWithSteps(own, from),
   };
 };

@@ -8,6 +8,7 @@ import { plural, printable } from '../../words/words.ts';
 import { bugsSection, isOpenBug, type BugFacts } from '../../report/bugs.ts';
 import { packedReport, type JobFacts } from '../../report/columns.ts';
 import { eventsOf, machinesOf } from '../../report/events.ts';
+import { statusCounts } from '../../report/figures.ts';
 import { History } from '../../report/history.ts';
 import { isReportPage, pageOf } from '../../report/page.ts';
 import { bugsOf } from '../../job/exploration/bugs.ts';
@@ -53,7 +54,10 @@ const readFacts = async (options: ListOptions): Promise<Facts> => {
     *[Symbol.iterator](): Generator<ItemResult> {
       // Items that are set aside are left out, as in the counts of the run and of `status`.
       for (const row of withProgress('making the report', listing.latest()))
-        if (row.current || row.status === 'done') yield row;
+        if (row.current) yield row;
+      if (listing.samples().every(({ current }) => current)) return;
+      for (const row of withProgress('making the report', listing.latest(['done'])))
+        if (!row.current) yield row;
     },
   };
   const { attempts, losses } = history;
@@ -141,7 +145,9 @@ export const report = async (parsed: Parsed): Promise<number> => {
     throw unwritable(typed, error);
   });
   const size = `${Math.ceil(Buffer.byteLength(text) / 1000)} kB`;
-  const what = `${plural(data.items.names.length, 'item')}, ${size}`;
+  const { earlier } = statusCounts(data.items.status);
+  const apart = earlier === 0 ? '' : ` and ${plural(earlier, 'earlier result')}`;
+  const what = `${plural(data.items.names.length - earlier, 'item')}${apart}, ${size}`;
   await printMessage(`flockstep: report written to ${printable(typed)} (${what})\n`);
   return 0;
 };

@@ -23,8 +23,7 @@ import {
 import type { Parsed } from '../../options/parse.ts';
 import { namedPlace } from '../place.ts';
 import type { JobReader } from '../../job/open.ts';
-import { readStep } from '../../job/step-record.ts';
-import { hasRefusedInputs, lastSelection } from '../../ledger/selection/selections.ts';
+import { hasUnlisted, whyItemsLack } from '../../run/export-leftovers.ts';
 import { fieldNamesOf, hasUnreadFields } from '../../job/results/fields.ts';
 import { columnsOf, mayNameField, terminalTraitsOf, type Column } from './results-columns.ts';
 import { ResultRecords } from '../../job/results/records.ts';
@@ -123,21 +122,10 @@ const warnOfUnrecorded = (
   return gap !== null;
 };
 
-/** A run begins with no current item, so `--current` omits those that it has not reached. */
-const hasUnlisted = async ({ directory, view }: JobReader): Promise<boolean> => {
-  const { selection, isIncomplete } = await lastSelection(directory, view.epoch);
-  return isIncomplete && selection > 1;
-};
-
-/** An item that the last run could not take is not current, but is still wanted. */
 const mayPrune = async (job: JobReader | null): Promise<boolean> => {
-  if (job === null) return true;
-  const problems = (await readStep(job.directory))?.end?.problems ?? [];
-  const hasRefused = await hasRefusedInputs(job.directory, job.view.epoch);
-  if (problems.length === 0 && !hasRefused) return true;
-  const why = hasRefused ? 'refused some inputs' : 'lacked results of an earlier step';
-  printWarning(`the last run ${why}, so this export removes nothing`);
-  return false;
+  const why = job === null ? null : await whyItemsLack(job);
+  if (why !== null) printWarning(`the last run ${why}, so this export removes nothing`);
+  return why === null;
 };
 
 /** `shown` is null unless the waiting items were asked for. */
@@ -232,6 +220,7 @@ export const results = async (parsed: Parsed): Promise<number> => {
       records,
       listing,
       epoch,
+      isCurrentOnly: values.current === true,
       prunes: values.current === true && !isPartial && (await mayPrune(job)),
     };
     return Math.max(await exportResults(values.export, ended.rows, source), hasGap ? 1 : 0);

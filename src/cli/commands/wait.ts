@@ -31,12 +31,13 @@ export const wait = async (parsed: Parsed): Promise<number> => {
   const place = placeOfJob(parsed.operands[0], namedPlace(parsed));
   const { dir } = place;
   const progress = new WaitProgress(mode, quiet);
-  const { exitCode, error, status } = await awaitEnd(dir, {
+  const { exitCode, error, status, refusal } = await awaitEnd(dir, {
     onStatus: (each) => progress.show(each),
   }).finally(() => progress.finish());
   for (const text of await outdatedBefore(openCoordinationForReading(dir)))
     printWarning(withRemedy(text));
   await warnOfLosses(place);
+  if (refusal !== undefined) printWarning(printable(`the job ${refusal}`));
   if (json) await printJson({ ...status, exitCode });
   if (status.epoch !== null && (!quiet || exitCode !== 0)) {
     const logs = shellWords(['flockstep', 'logs', '--failed', ...typedPlace(parsed)]);

@@ -4,7 +4,8 @@
  * Guarantee: a file or link is replaced or removed only if it holds what the manifest lists for it,
  * or a prefix of what replaces it. Any other is kept, under a new name if it is in the way.
  *
- * Not guaranteed: a path that the manifest lists without a digest counts as unchanged.
+ * Not guaranteed: a path that the manifest lists without a digest counts as unchanged. So does, on
+ * FUSE, an empty or absent file whose attributes this client has cached.
  */
 import { createHash } from 'node:crypto';
 import { closeSync, openSync, readlinkSync, readSync } from 'node:fs';
@@ -67,10 +68,14 @@ export class ExportGuard {
   private digestAt(path: string): string | null {
     const [status, host] = [this.tree.statusOf(path), this.tree.hostPath(path)];
     if (status?.isSymbolicLink() === true) return digestOfBytes(readlinkSync(host, 'buffer'), LINK);
-    return status?.isFile() === true ? digestOfFile(host, status.size) : null;
+    if (status?.isFile() !== true) return null;
+    const digest = digestOfFile(host, status.size);
+    // The file may have grown meanwhile, and a FUSE client learns its size only after a read.
+    return this.tree.statusOf(path)?.size === status.size ? digest : null;
   }
 
   private belongsToUser(path: string): boolean {
+    this.tree.refresh(path);
     if (!this.tree.has(path)) return false;
     const known = this.digests.get(path);
     if (known === undefined) return true;
@@ -93,6 +98,7 @@ export class ExportGuard {
   /** `isRepair`: an earlier export has written this same content, so an edit stays in place. */
   async put(path: string, content: Content, isRepair: boolean): Promise<void> {
     this.makeDirectory(dirname(checked(path)));
+    if (isRepair) this.tree.refresh(path);
     if (isRepair && this.tree.has(path)) {
       if (!this.isPrefix(path, content)) return void this.kept.add(path);
       this.mended += 1;
@@ -111,6 +117,14 @@ export class ExportGuard {
   putDirectories(directories: ReadonlyMap<string, Attributes>): void {
     for (const path of directories.keys()) this.makeDirectory(checked(path));
     this.tree.putDirectories(directories);
+  }
+
+  /** Moves a file or link that an export has written, with any edits of the user. */
+  move(path: string, target: string): void {
+    if (!this.tree.has(path)) return;
+    this.makeDirectory(dirname(checked(target)));
+    if (this.belongsToUser(target)) this.moved.push(this.tree.moveAside(target));
+    this.tree.move(path, target);
   }
 
   remove(path: string, kept?: string): void {

@@ -8,6 +8,7 @@
 import { createHash } from 'node:crypto';
 import { MANIFEST } from './export-manifest.ts';
 import type { ItemResult } from './item-result.ts';
+import type { Listing } from './listing.ts';
 
 /** The limit of most file systems, less room for the "~" suffix. */
 const COMPONENT_BYTES_MAX = 255 - 24;
@@ -53,6 +54,18 @@ export const nearnessTo = (items: Iterable<Named>): ((other: Named) => boolean) 
   const isInside = (path: string): boolean =>
     folders.has(path) || (path.includes('/') && isInside(path.slice(0, path.lastIndexOf('/'))));
   return (other) => foldersOf(other).some(isInside);
+};
+
+/** The names of the current items that share their name only with items that are not current. */
+export const plainNamesIn = (listing: Listing): Map<string, string> => {
+  const shared = new Set(listing.parts.marks.sharedNames);
+  const holders = new Map<string, string | null>();
+  for (const { item, name, current } of shared.size === 0 ? [] : listing.rows())
+    if (current && name !== null && shared.has(name))
+      holders.set(name, holders.has(name) ? null : item);
+  return new Map(
+    [...holders].flatMap(([name, item]) => (item === null ? [] : [[item, name] as const])),
+  );
 };
 
 const topOf = (name: string): string => name.split('/', 1)[0] ?? '';

@@ -11,7 +11,10 @@ import { isUtf8 } from 'node:buffer';
 import {
   chmodSync,
   constants,
+  createReadStream,
+  createWriteStream,
   existsSync,
+  linkSync,
   lstatSync,
   mkdirSync,
   readdirSync,
@@ -25,6 +28,7 @@ import {
 } from 'node:fs';
 import { copyFile, link, symlink } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
+import { pipeline } from 'node:stream/promises';
 import { FlockstepError, errnoOf, storeError } from '../../records/errors.ts';
 import { HOST_NAME_BYTES_MAX, HOST_PATH_BYTES_MAX } from '../../records/limits.ts';
 import type { Attributes } from '../../ports/output-files.ts';
@@ -35,9 +39,11 @@ import {
   replaceFile,
   secondsOf,
   syncFile,
+  temporaryName,
   TEMPORARY_NAME_BYTES,
 } from '../../fs/user-files.ts';
-import { modifiedUsOf } from '../../fs/file-stamp.ts';
+import { freshStatus, modifiedUsOf } from '../../fs/file-stamp.ts';
+import { renewName } from '../../fs/name-cache.ts';
 
 export type Content =
   | { readonly bytes: Uint8Array }
@@ -88,14 +94,25 @@ export const fitsBelow = (root: string, path: string): boolean => {
   );
 };
 
+/** Resolves to null, or to a text such as "is damaged". */
+type FaultOf = (path: string) => Promise<string | null>;
+
 export class ExportTree {
   readonly root: string;
   /** Known to be real directories. A rename cannot replace a directory by a link. */
   private readonly made = new Set<string>();
+  /** The group that a setgid root gives to new files. */
+  private readonly group: bigint | null;
+  private takesLinks: boolean | undefined;
+  private readonly faultOf: FaultOf | undefined;
 
-  constructor(root: string) {
+  /** `faultOf` checks a file that `put` has to copy although `links` has said otherwise. */
+  constructor(root: string, faultOf?: FaultOf) {
     this.root = root;
+    this.faultOf = faultOf;
     makeRoot(root);
+    const { mode, gid } = statSync(root, { bigint: true });
+    this.group = (mode & 0o2000n) === 0n ? null : gid;
   }
 
   fits(path: string): boolean {
@@ -103,14 +120,29 @@ export class ExportTree {
   }
 
   /** Whether `put` will link this stored file, and so not read it. */
-  links(status: BigIntStats, attributes: Partial<Attributes>): boolean {
-    const user = process.geteuid?.() ?? 0;
-    const mayLink = user === 0 || Number(status.uid) === user;
+  links(source: string, status: BigIntStats, attributes?: Partial<Attributes>): boolean {
     return (
-      mayLink &&
       isLinkable(status, attributes) &&
-      statSync(this.root, { bigint: true }).dev === status.dev
+      !this.needsOtherGroup(status) &&
+      (this.takesLinks ??= this.triesLink(source))
     );
+  }
+
+  private needsOtherGroup({ gid }: BigIntStats): boolean {
+    return this.group !== null && this.group !== gid;
+  }
+
+  /** Equal devices prove nothing: a GPFS fileset, a Lustre project and a bind mount refuse links too. */
+  private triesLink(source: string): boolean {
+    const temporary = temporaryName();
+    try {
+      linkSync(source, this.hostPath(temporary));
+    } catch (error) {
+      if (errnoOf(error) === undefined) throw error;
+      return false;
+    }
+    this.remove(temporary);
+    return true;
   }
 
   /** Whether there is a file or link of at least this size. */
@@ -129,6 +161,12 @@ export class ExportTree {
     return lstatSync(this.hostPath(path), { throwIfNoEntry: false });
   }
 
+  /** Makes `statusOf` show what another client has done to the path. */
+  refresh(path: string): void {
+    renewName(this.hostPath(path));
+    if (this.statusOf(path)?.isFile() === true) freshStatus(this.hostPath(path));
+  }
+
   hostPath(path: string): Buffer {
     return bytesOfText(join(this.root, path));
   }
@@ -140,10 +178,34 @@ export class ExportTree {
       if ('bytes' in content) await replaceFile(target, content.bytes);
       else if ('target' in content)
         await replaceBy(target, (temporary) => symlink(bytesOfText(content.target), temporary));
-      else await replaceBy(target, (temporary) => linkOrCopy(content, temporary));
+      else await replaceBy(target, (temporary) => this.linkOrCopy(content, temporary));
     } catch (error) {
       throw storeError('write', String(target), error);
     }
+  }
+
+  private async linkOrCopy(
+    { path: source, attributes }: Extract<Content, { path: string }>,
+    target: string | Buffer,
+  ): Promise<void> {
+    const status = lstatSync(source, { bigint: true });
+    if (this.links(source, status, attributes))
+      try {
+        return await link(source, target);
+      } catch (error) {
+        if (errnoOf(error) === 'ENOENT') throw error;
+        const fault = (await this.faultOf?.(source)) ?? null;
+        if (fault !== null) throw new FlockstepError('E_RECORD', `${source} ${fault}`);
+      }
+    // From Node 22 on, `copyFile` gives the copy the group of its source.
+    if (this.needsOtherGroup(status))
+      await pipeline(
+        createReadStream(source, { highWaterMark: COPIED_BYTES_MAX }),
+        createWriteStream(target, { flags: 'wx', mode: Number(status.mode) & 0o777 }),
+      );
+    else await copyFile(source, target, constants.COPYFILE_FICLONE);
+    await syncFile(target);
+    if (attributes !== undefined) setAttributes(target, attributes);
   }
 
   /** Call this when their files are in place. The owner keeps all rights, for later exports. */
@@ -180,12 +242,16 @@ export class ExportTree {
 
   /** Gives a file or link a free name beside it, and returns that path. */
   moveAside(path: string): string {
+    let free = `${path}.yours`;
+    for (let count = 2; this.statusOf(free) !== undefined; count += 1)
+      free = `${path}.yours${count}`;
+    this.move(path, free);
+    return free;
+  }
+
+  move(path: string, target: string): void {
     try {
-      let free = `${path}.yours`;
-      for (let count = 2; this.statusOf(free) !== undefined; count += 1)
-        free = `${path}.yours${count}`;
-      renameSync(this.hostPath(path), this.hostPath(free));
-      return free;
+      renameSync(this.hostPath(path), this.hostPath(target));
     } catch (error) {
       throw storeError('rename', String(this.hostPath(path)), error);
     }
@@ -244,19 +310,3 @@ const isLinkable = (status: BigIntStats, attributes?: Partial<Attributes>): bool
   (attributes === undefined ||
     (attributes.mode === (Number(status.mode) & 0o7777) &&
       attributes.modifiedUs === modifiedUsOf(status)));
-
-const linkOrCopy = async (
-  { path: source, attributes }: Extract<Content, { path: string }>,
-  target: string | Buffer,
-): Promise<void> => {
-  if (isLinkable(lstatSync(source, { bigint: true }), attributes)) {
-    try {
-      return await link(source, target);
-    } catch (error) {
-      if (errnoOf(error) === 'ENOENT') throw error;
-    }
-  }
-  await copyFile(source, target, constants.COPYFILE_FICLONE);
-  await syncFile(target);
-  if (attributes !== undefined) setAttributes(target, attributes);
-};

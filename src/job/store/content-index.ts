@@ -1,7 +1,8 @@
 /**
  * Remembers which stored files each result names, so that a search for losses need not read the
- * records. Each process appends to a file of its own in `derived/contents`. A line is a checksum and
- * many entries; an entry is the key of an attempt and the beginning of each of its paths.
+ * records. Each process appends to a file of its own in `derived/contents-2`. A line is a checksum and
+ * many entries; an entry is the key of an attempt and the beginning of each of its paths. That of a
+ * result with cut output has `cut/<limit>` too.
  *
  * An entry stays true for ever. A missing or damaged one only costs the read of a record.
  *
@@ -16,12 +17,14 @@ import { layout } from '../../records/layout.ts';
 import { SNAPSHOT_BYTES_MAX } from '../../records/limits.ts';
 import { linesOfTable, type Result } from '../../records/result.ts';
 import { contentsOf } from './contents.ts';
+import { cutLimitOf } from './cut-output.ts';
 import { attemptKey, shortKey } from './short-keys.ts';
 
 /** Fewer records take less time to read than their directories take to list. */
 const ENTRIES_PER_LINE = 256;
 
 const WHOLE = 'whole-';
+const CUT = 'cut/';
 
 const checksumOf = (text: string): string => shortKey(hash('sha256', text));
 
@@ -32,6 +35,13 @@ const ignoreFailure = (error: unknown): void => {
 export interface IndexFiles {
   readonly parts: readonly string[];
   readonly marks: readonly string[];
+}
+
+interface Entry {
+  readonly key: string;
+  readonly paths: readonly string[];
+  /** As from `cutLimitOf`. */
+  readonly cutLimit: number;
 }
 
 /** The digests of the done attempts and of the store's names. */
@@ -61,6 +71,8 @@ export class ContentIndex {
     const paths = contentsOf(record, output).map(
       ({ path }) => `${dirname(path)}/${shortKey(basename(path))}`,
     );
+    const cutLimit = cutLimitOf(record);
+    if (cutLimit !== Infinity) paths.push(CUT + cutLimit);
     if (this.unwritten.push([attemptKey(record), ...paths].join(' ')) < ENTRIES_PER_LINE) return;
     await this.append(this.unwritten.splice(0).join(',')).catch(ignoreFailure);
   }
@@ -100,9 +112,7 @@ export class ContentIndex {
     }
   }
 
-  *entries({
-    parts,
-  }: IndexFiles): Generator<{ readonly key: string; readonly paths: readonly string[] }> {
+  *entries({ parts }: IndexFiles): Generator<Entry> {
     for (const name of parts) {
       const reading = this.directory.examine(`${this.folder}/${name}`, SNAPSHOT_BYTES_MAX);
       for (const line of reading.kind === 'bytes' ? linesOfTable(reading.bytes) : []) {
@@ -110,7 +120,8 @@ export class ContentIndex {
         if (entries === undefined || checksum !== checksumOf(entries)) continue;
         for (const entry of entries.split(',')) {
           const [key, ...paths] = entry.split(' ') as [string, ...string[]];
-          yield { key, paths };
+          const cut = paths.at(-1)?.startsWith(CUT) === true ? paths.pop() : undefined;
+          yield { key, paths, cutLimit: Number(cut?.slice(CUT.length) ?? Infinity) };
         }
       }
     }

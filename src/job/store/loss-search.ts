@@ -7,14 +7,15 @@ import { basename, dirname, resolve } from 'node:path';
 import { RealDirectory } from '../../fs/directory.ts';
 import { yieldIfDue } from '../../fs/listing.ts';
 import { withProgress } from '../../ports/reading-progress.ts';
-import { NOT_RUN, type FinishedItems, type LostAttempts } from '../../ports/store.ts';
+import { NOT_COUNTED, NOT_RUN, type FinishedItems, type LostAttempts } from '../../ports/store.ts';
 import { isFlockstepError, storeErrnoOf } from '../../records/errors.ts';
 import { outputLayout } from '../../records/output-layout.ts';
 import type { Result } from '../../records/result.ts';
 import { ResultRecords } from '../results/records.ts';
 import { isMarkedWhole, type ContentIndex, type IndexFiles } from './content-index.ts';
 import { contentsOf } from './contents.ts';
-import { FREED, LOST_RECORD, Losses, REPLACED, storedNames } from './losses.ts';
+import { CUT, cutLimitOf } from './cut-output.ts';
+import { FREED, LOST_RECORD, Losses, NEEDED, REPLACED, storedNames } from './losses.ts';
 import { attemptKey, ShortKeys, type Attempt } from './short-keys.ts';
 import { listStore, REQUESTS_AT_ONCE } from './store-names.ts';
 
@@ -26,6 +27,8 @@ interface Job {
   readonly index: ContentIndex;
   /** The records that had to be read enter the index, and a search without losses leaves its mark. */
   readonly extendsIndex: boolean;
+  readonly streamBytesMax: number;
+  readonly needed: () => Promise<ShortKeys>;
 }
 
 /** Reading the clock for each item would take as long as checking it. */
@@ -42,6 +45,8 @@ class Search {
   /** The indexed attempts whose files are all listed, and the other ones. */
   readonly #whole = new ShortKeys();
   readonly #lacking = new ShortKeys();
+  /** A mark would hide these attempts from a run with a higher `--max-output`. */
+  readonly #cut = new ShortKeys();
 
   constructor(job: Job, output: RealDirectory, listed: ReadonlyMap<string, ShortKeys>) {
     this.#job = job;
@@ -54,9 +59,12 @@ class Search {
   async sortIndexed(files: IndexFiles): Promise<void> {
     let count = 0;
     try {
-      for (const { key, paths } of this.#job.index.entries(files)) {
+      for (const { key, paths, cutLimit } of this.#job.index.entries(files)) {
         if (++count % ITEMS_PER_PAUSE === 0) await yieldIfDue();
-        (paths.every((path) => this.#isListed(path)) ? this.#whole : this.#lacking).add(key);
+        if (cutLimit !== Infinity) this.#cut.add(key);
+        const isWhole =
+          this.#job.streamBytesMax <= cutLimit && paths.every((path) => this.#isListed(path));
+        (isWhole ? this.#whole : this.#lacking).add(key);
       }
     } catch (error) {
       // The remaining records are read one by one, which reports a fault of the store.
@@ -86,7 +94,9 @@ class Search {
 
   #isPlainlyWhole(attempt: Attempt): boolean {
     try {
-      return this.#whole.has(attemptKey(attempt)) && this.#hasRecord(attempt);
+      const key = attemptKey(attempt);
+      this.isConfirmed &&= !this.#cut.has(key);
+      return this.#whole.has(key) && this.#hasRecord(attempt);
     } catch (error) {
       // `#judge` meets the same error, and decides what it means.
       if (isFlockstepError(error)) return false;
@@ -121,10 +131,13 @@ class Search {
     if (record === null) return loss && { token, loss };
     const { root } = this.#output;
     this.isConfirmed &&= contentsOf(record, root).every(({ path }) => this.#isListed(path));
+    const cutLimit = cutLimitOf(record);
+    this.isConfirmed &&= cutLimit === Infinity;
     const isIndexed = this.#whole.has(key) || this.#lacking.has(key);
     // A lost file may have named further ones, which the entry would lack.
     if (extendsIndex && !isIndexed && loss?.state !== 'lost') await index.note(record, root);
-    return loss && { token, loss, name: record.name };
+    const found = loss ?? (this.#job.streamBytesMax > cutLimit ? CUT : null);
+    return found && { token, loss: found, name: record.name };
   }
 
   async #read(attempt: Attempt): Promise<Result | null> {
@@ -146,14 +159,24 @@ class Search {
   }
 }
 
+const raiseNeeded = async (losses: Map<string, Found>, job: Job): Promise<void> => {
+  let needed: ShortKeys | undefined;
+  for (const [item, found] of losses) {
+    if (found.loss !== FREED) continue;
+    needed ??= await job.needed();
+    if (needed.has(attemptKey({ epoch: job.epoch, item, token: found.token })))
+      losses.set(item, { ...found, loss: NEEDED });
+  }
+};
+
 /**
- * An item that has failed for want of an earlier step's file counts as lost too, so that
- * `--rerun changed` mends a whole pipeline. The output directory itself may be gone.
+ * An item that has failed because a file that it was given was missing, cut or changed counts as lost
+ * too, so that `--rerun changed` mends a whole pipeline. The output directory itself may be gone.
  */
 export const findLosses = async (items: FinishedItems, job: Job): Promise<LostAttempts> => {
   const losses = new Map<string, Found>();
   for (const [item, { phase, grants: token, reason }] of items.failed())
-    if (phase === 'failed' && reason.startsWith(NOT_RUN))
+    if (phase === 'failed' && [NOT_RUN, NOT_COUNTED].some((mark) => reason.startsWith(mark)))
       losses.set(item, { token, loss: { state: 'lost', reason } });
   const notRun = losses.size;
   const output = new RealDirectory(resolve(job.output));
@@ -167,6 +190,7 @@ export const findLosses = async (items: FinishedItems, job: Job): Promise<LostAt
   const search = new Search(job, output, listed);
   await search.sortIndexed(files);
   await search.addLosses(items, losses);
+  await raiseNeeded(losses, job);
   const isWhole = losses.size === notRun && search.isConfirmed;
   if (job.extendsIndex && isWhole && store !== null && attempts === items.digest())
     await job.index.markWhole(files, { attempts, store });

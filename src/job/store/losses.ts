@@ -16,6 +16,7 @@ export const LOST_RECORD: Loss = { state: 'lost', reason: 'its record is missing
 /** An item that a run names again after that is lost. Until then it counts as freed. */
 export const REPLACED: Loss = { state: 'lost', reason: 'gc --replaced has removed it' };
 export const FREED: Loss = { state: 'freed', reason: 'gc --files has removed its files' };
+export const NEEDED: Loss = { state: 'lost', reason: `${FREED.reason}, which a later step needs` };
 
 const STORED_NAME = /^(?:[0-9a-f]{32}){1,2}(?:\.json)?$/;
 

@@ -5,12 +5,14 @@ import { outputLayout } from '../../records/output-layout.ts';
 import type { LogPorts } from '../../steering/log.ts';
 import { ContentIndex } from './content-index.ts';
 import { findLosses } from './loss-search.ts';
+import { readNeeded } from './needed.ts';
 import { endRemoval } from './removal-fence.ts';
 
+/** `streamBytesMax` is the `--max-output` of a run. With the default, no result is lost for being cut. */
 export const realStore = (
   { directory, clock }: LogPorts,
   output: string,
-  { extendsIndex = false } = {},
+  { extendsIndex = false, streamBytesMax = 0 } = {},
 ): StorePort => ({
   findLosses: (epoch, items) =>
     findLosses(items, {
@@ -18,6 +20,8 @@ export const realStore = (
       epoch,
       index: new ContentIndex(directory, epoch),
       extendsIndex,
+      streamBytesMax,
+      needed: () => readNeeded(directory, epoch),
     }),
   beginView: async (removal) => {
     const files = openForReading(output);

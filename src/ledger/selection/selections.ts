@@ -3,9 +3,10 @@
  * listed. A selection takes the number of the view in which it began, so it needs no counter of its
  * own.
  */
-import { FlockstepError } from '../../records/errors.ts';
+import { boundedText, FlockstepError } from '../../records/errors.ts';
 import type { SharedDirectory } from '../../ports/directory.ts';
 import { layout } from '../../records/layout.ts';
+import { RECORD_BYTES_MAX } from '../../records/limits.ts';
 import { withRetry } from '../../ports/retry-policy.ts';
 import { highestNumber } from '../../records/segment.ts';
 
@@ -96,18 +97,32 @@ export const markListed = (
   selection: number,
 ): Promise<void> => directory.makeDirectory(layout.selectionListed(epoch, selection));
 
-export const markRefused = (
+const FIRST_REFUSAL = 'first';
+
+/** `text` names an input and the reason. That of the first master stays. */
+export const markRefused = async (
   directory: SharedDirectory,
   epoch: string,
   selection: number,
-): Promise<void> => directory.makeDirectory(layout.selectionRefused(epoch, selection));
+  text: string,
+): Promise<void> => {
+  const mark = layout.selectionRefused(epoch, selection);
+  await directory.makeDirectory(mark);
+  await directory.createOnce(`${mark}/${FIRST_REFUSAL}`, Buffer.from(boundedText(text)));
+};
 
-/** Whether a master has refused an input of the last selection, which therefore lacks its item. */
-export const hasRefusedInputs = async (
-  directory: Pick<SharedDirectory, 'listFresh'>,
+/**
+ * Null unless a master has refused an input of the last selection, which therefore lacks its item.
+ * Otherwise the text of the first refusal, or '' if this host cannot read it.
+ */
+export const readRefusal = async (
+  directory: Pick<SharedDirectory, 'listFresh' | 'examine'>,
   epoch: string,
-): Promise<boolean> => {
+): Promise<string | null> => {
   const { selection } = await lastSelection(directory, epoch);
   const names = await listInJob(directory, epoch, layout.selections(epoch));
-  return names?.includes(`${selection}.refused`) === true;
+  if (names?.includes(`${selection}.refused`) !== true) return null;
+  const path = `${layout.selectionRefused(epoch, selection)}/${FIRST_REFUSAL}`;
+  const reading = await withRetry(directory, () => directory.examine(path, RECORD_BYTES_MAX));
+  return reading.kind === 'bytes' ? Buffer.from(reading.bytes).toString() : '';
 };

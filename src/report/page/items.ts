@@ -28,6 +28,7 @@ const STATUS: Readonly<Record<string, string>> = {
   f: 'failed',
   r: 'running',
   w: 'waiting',
+  e: 'earlier',
 };
 
 interface Column {

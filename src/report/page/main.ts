@@ -23,7 +23,7 @@ const figure = (value: string, name: string, kind = ''): HTMLElement =>
   el('div', kind === '' ? {} : { class: kind }, el('dt', {}, name), el('dd', {}, value));
 
 const header = (data: ReportData, totals: Totals): HTMLElement[] => {
-  const { done, failed, running, waiting, wallMs, pausedMs, commandMs, atOnce } = totals;
+  const { done, failed, running, waiting, earlier, wallMs, pausedMs, commandMs, atOnce } = totals;
   const left = running + waiting;
   const { from, madeAt, state, place } = data;
   const began = wallMs === 0 ? '' : `From ${momentText(from)} to ${momentText(from + wallMs)}. `;
@@ -48,6 +48,7 @@ const header = (data: ReportData, totals: Totals): HTMLElement[] => {
       figure(countText(done), 'done'),
       figure(countText(failed), 'failed', failed > 0 ? 'bad' : ''),
       figure(countText(left), running > 0 ? `left, ${countText(running)} in progress` : 'left'),
+      ...(earlier === 0 ? [] : [figure(countText(earlier), 'earlier results, not counted')]),
       ...(wallMs === 0
         ? []
         : [

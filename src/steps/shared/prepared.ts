@@ -133,7 +133,7 @@ export class PreparedShared {
       const changed = await firstChanged(path, files);
       if (changed === null) return null;
       const file = escapeRawBytes(join(given, changed));
-      return `${file} (${withText(name)}) has changed since the run began; run the line again`;
+      return `${file} (${withText(name)}) has changed since the run began; run the line again with --rerun changed`;
     };
     return { name, path, prefix: [], look };
   }

@@ -110,7 +110,8 @@ const findVersions = async (context: ScanContext): Promise<Required<SharedVersio
   const versions: Pick<SharedLink, 'name' | 'version'>[] = [];
   for (const [at, shared] of step.shared.entries()) {
     const results = earlier[at] ?? null;
-    const conclusion = results && (await persist(() => results.conclude()));
+    const conclusion =
+      results && (await persist(() => results.conclude({ mayWrite: place !== null })));
     const version = await persist(() =>
       results && conclusion
         ? versionOfJob(results, conclusion, place)
