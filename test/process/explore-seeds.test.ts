@@ -87,9 +87,10 @@ test(
     ]);
     // The crashing seed is measured last: it has the last name, and none is larger.
     const seeds = { ...Object.fromEntries(dull), y1: NEW[0], y2: NEW[1], z: CRASH };
-    const job = prepare(t, 'echo "$1 $(ls out/crashes | wc -l)" >>marks', seeds);
+    const job = prepare(t, 'echo "${1##*/} $(ls out/crashes | wc -l)" >>marks', seeds);
     // The fuzzer's finds are items too.
-    const ofSeeds = (): string[] => job.executions().filter((line) => /(^|\/)in\//.test(line));
+    const ofSeeds = (): string[] =>
+      job.executions().filter((line) => /^(?:dull-\d+|y\d|z) /.test(line));
     const beganMs = performance.now();
     const master = job.explore('--fuzzers 1 --fuzzer-options=-s1 --hang-timeout 60');
     const noteWhen = async (what: string, isSo: () => boolean): Promise<void> => {
@@ -106,12 +107,7 @@ test(
     master.child.kill('SIGTERM');
     assert.equal((await master.ended).status, 75);
 
-    assert.deepEqual(
-      ofSeeds()
-        .slice(0, 4)
-        .map((line) => line.replace(/.*\//, '')),
-      ['dull-100000 1', 'y1 1', 'y2 1', 'dull-100001 1'],
-    );
+    assert.deepEqual(ofSeeds().slice(0, 4), ['dull-100000 1', 'y1 1', 'y2 1', 'dull-100001 1']);
     assert.deepEqual(job.exported().toSorted(), ['x100000', ...NEW].toSorted());
   },
 );
