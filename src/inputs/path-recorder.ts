@@ -98,8 +98,8 @@ export class PathRecorder {
           if (exists) return [{ ...entry, during: 'created' }];
           return path.isLikePath || hasFailed ? [{ name }] : [];
         }
-        const after = await (atEnd ?? this.look(path));
-        if (after === null) return [];
+        // A path that is gone may come back with another content.
+        const after = (await (atEnd ?? this.look(path))) ?? before;
         if (before.status.isFile())
           return [await this.fileEntry(entry, before.status, after.status)];
         if (before.listing === undefined) return [];
@@ -150,13 +150,14 @@ export class PathRecorder {
     after: Status,
   ): Promise<ComparedPath> {
     const { name } = entry;
-    if (before === undefined || this.created.has(name)) return { ...entry, during: 'created' };
-    if (after === undefined) return { ...entry, during: 'changed' };
+    if (before === undefined) return { ...entry, during: 'created' };
+    const during = this.created.has(name) ? 'created' : 'changed';
+    if (after === undefined) return { ...entry, during };
     const change = changeBetween(before, after);
     const head = change === 'written' ? undefined : await headOf(name, before);
     // A link, a new mode and a recall from tape all leave a file 'touched'.
     if (change === 'written' || (change === 'touched' && head !== (await headOf(name, after))))
-      return { ...entry, during: 'changed', file: stampOf(after) };
+      return { ...entry, during, file: stampOf(after) };
     const isSettled = this.clocks.waitMs(fileStatusOf(before)) === 0;
     const inode = isSettled ? { inode: keyAcrossMounts(after) } : {};
     return {
@@ -179,7 +180,7 @@ export class PathRecorder {
     const all = old && now ? [...new Set([...old.keys(), ...now.keys()])] : [];
     const changed = all.filter((below) => isWritten(old?.get(below), now?.get(below)));
     const hasChanged = changed.length > 0 || isWritten(before.status, after.status);
-    if (this.created.has(name) || (hasChanged && old?.size === 0))
+    if (hasChanged && (old?.size === 0 || this.created.has(name)))
       return [{ ...entry, during: 'created' }];
     const own = { ...entry, ...(hasChanged && { during: 'changed' as const }) };
     if (!old || !now || (place !== undefined && changed.length > MEMBERS_MAX))

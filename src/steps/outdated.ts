@@ -13,7 +13,7 @@ import { mayBeStep, readStep, type Problem } from '../job/step-record.ts';
 import { readItemStates } from '../job/store/item-states.ts';
 import { editText } from '../ledger/rules/finished.ts';
 import { isFlockstepError } from '../records/errors.ts';
-import { doubtText } from '../records/items/doubts.ts';
+import { doubtsTexts } from '../records/items/doubts.ts';
 import { escapeRawBytes } from '../words/bytes.ts';
 import { plural, printable } from '../words/words.ts';
 import { goesOn, readActivity } from './activity.ts';
@@ -89,7 +89,10 @@ const outdatedIn = async (earlier: NamedJob, checksInputs: boolean): Promise<Not
   const input = hasFiles ? await editedInput(job) : null;
   if (input !== null) reasons.push(`${input} has changed`);
   const outdated = [...(await changedTables(job)), ...(await changedShared(job)), ...reasons];
-  const doubts = doubtText(states.doubts(), `the line that ran ${earlier.name}`);
+  const doubts = doubtsTexts(
+    { ...states.doubts(), unlisted: [] },
+    `the line that ran ${earlier.name}`,
+  );
   return [
     ...outdated.map((reason) => ({
       text: `the earlier step ${earlier.name} is outdated: ${reason}`,

@@ -1,5 +1,5 @@
 /** Finds the jobs and shared files that a step reads, from its options or from its records. */
-import { accessSync, constants, realpathSync, existsSync } from 'node:fs';
+import { accessSync, constants, realpathSync, existsSync, type BigIntStats } from 'node:fs';
 import { resolve, basename, dirname, join, relative } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { StoredSubmission } from '../allocations/submission.ts';
@@ -18,7 +18,7 @@ import {
   type StepRecord,
 } from '../job/step-record.ts';
 import { errnoOf, FlockstepError, isFlockstepError, refuseUsage } from '../records/errors.ts';
-import { freshStatus } from '../fs/file-stamp.ts';
+import { cachedStatus, existsNow } from '../fs/file-stamp.ts';
 import { listEntries } from '../fs/listing.ts';
 import { isJobDirectory } from '../inputs/files/job-places.ts';
 
@@ -161,9 +161,13 @@ const holdsJob = (path: string): boolean => {
 const isWithin = (path: string, directory: string): boolean =>
   `${realPathOf(path)}/`.startsWith(join(realPathOf(directory), '/'));
 
+/** Does not open a file, which its reading will do. */
+const statusOfShared = (path: string): BigIntStats | null =>
+  existsNow(path) ? cachedStatus(path) : null;
+
 /** Whether the path may be that of a job which is just making its directories. */
 const mayBecomeJob = async (path: string): Promise<boolean> => {
-  const status = freshStatus(path);
+  const status = statusOfShared(path);
   if (status?.isDirectory() !== true) return status === null;
   const entries = await listEntries(path).catch(() => null);
   return (
@@ -187,7 +191,7 @@ const openShared = async (
     waitedMs += LOOK_AGAIN_MS
   )
     await sleep(LOOK_AGAIN_MS);
-  const status = freshStatus(path);
+  const status = statusOfShared(path);
   if (status === null) return refuseUsage(`${option}: there is no such file, directory or job`);
   if (!status.isFile() && !status.isDirectory())
     refuseUsage(`${option}: all items read it, so it cannot be a pipe or a device`);

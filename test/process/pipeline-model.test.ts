@@ -9,9 +9,12 @@
  * A command prints its version and writes its input, so a change reaches only one of the two.
  */
 import assert from 'node:assert/strict';
+import { execSync } from 'node:child_process';
 import { hash } from 'node:crypto';
+import { readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { readResults } from 'flockstep';
 import { SeededRandom } from '../../src/sim/random.ts';
 import { amount, isLong } from '../support/long.ts';
@@ -23,7 +26,7 @@ const STEPS = {
   r: { options: '--input refs', files: '{}' },
   a: { options: '--input in --with salt=salt', files: '{} {salt}' },
   b: { options: '--from a --with ref=r --results table', files: '{}/file {ref}/file' },
-  c: { options: '--from a', files: '{}/stdout' },
+  c: { options: '--from a --export each', files: '{}/stdout' },
   d: { options: '--from b --from c --name {}-{1}', files: '{}/b/file {}/c/file' },
   e: { options: '--from d --group-by 1', files: '{}/*/file' },
 } as const;
@@ -57,7 +60,37 @@ const CHANGES = [
   'fail',
   'stop',
   'kill',
+  'add',
+  'swap',
+  'rename',
+  'lose',
+  'damage',
+  'unexport',
+  'drop',
+  'gc',
+  'copy',
 ] as const;
+
+/** These come with a run of their own, of which only what it leaves behind is checked. */
+const DISTURBANCES = [
+  'refuse',
+  'outage',
+  'live-edit',
+  'live-salt',
+  'live-gc',
+  'killed-gc',
+] as const;
+
+type Change = (typeof CHANGES)[number];
+type Disturbance = (typeof DISTURBANCES)[number];
+
+const isDisturbance = (kind: string): kind is Disturbance =>
+  DISTURBANCES.some((each) => each === kind);
+
+const GC_OPTIONS = ['--replaced', '--files', '--files --replaced', '--retire'];
+
+const lineOf = (step: Step): string =>
+  `run ${STEPS[step].options} --output ${step} --workers 2 --rerun changed --retry-failed --max-attempts 2`;
 
 /** No step reads the file of the last one, so that prints a digest. */
 const scriptOf = (step: Step, version: number): string => `
@@ -94,6 +127,10 @@ class Pipeline {
   private readonly versions = { r: 0, a: 0, b: 0, c: 0, d: 0, e: 0 };
   /** The version with which each input last ran. */
   private readonly done = new Map<string, number>();
+  /** The inputs that may run once more, because results of their step were removed. */
+  private readonly excused = new Set<string>();
+  /** An unchecked run may have done some of what is due. */
+  private isDisturbed = false;
   private trouble: { step: Step; name: string; kind: 'fail' | 'stop' | 'kill' } | null = null;
   private count = 10;
 
@@ -118,19 +155,89 @@ class Pipeline {
     return name;
   }
 
-  change(kind: (typeof CHANGES)[number]): void {
+  private excuse(step: Step): void {
+    for (const key of this.done.keys()) if (key.startsWith(`["${step}"`)) this.excused.add(key);
+  }
+
+  private gcLine(step: Step): string {
+    this.excuse(step);
+    return `gc ${step} --yes ${this.pick(GC_OPTIONS)}`;
+  }
+
+  /** Returns false if the change is of another kind. */
+  private async changeStore(kind: Change, step: Step): Promise<boolean> {
+    const { shell } = this;
+    if (kind === 'lose' || kind === 'damage') {
+      const files = join(shell.path, step, 'files');
+      const names = readdirSync(files, { recursive: true, encoding: 'utf8' });
+      const path = join(
+        files,
+        this.pick(names.filter((name) => /\/\w{64}$/.test(name)).toSorted()),
+      );
+      rmSync(path);
+      if (kind === 'damage') writeFileSync(path, 'damaged');
+      if (kind === 'damage') await shell.start(`verify --contents ${step}`).ended;
+      this.excuse(step);
+    } else if (kind === 'drop') {
+      shell.remove(step);
+      if (step === 'c') shell.remove('each');
+      this.excuse(step);
+    } else if (kind === 'unexport') shell.remove('each');
+    else if (kind === 'gc') await shell.expect(0, this.gcLine(step));
+    else if (kind === 'copy')
+      execSync('mkdir .old; mv * .old; tar -C .old -c . | tar -x; rm -rf .old', {
+        cwd: shell.path,
+      });
+    else return false;
+    return true;
+  }
+
+  async disturb(kind: Disturbance): Promise<void> {
+    const { shell } = this;
+    const sample = this.add();
+    this.isDisturbed = true;
+    if (kind === 'refuse') symlinkSync('nowhere', join(shell.path, 'in/link'));
+    if (kind === 'outage') shell.write(`fail-a-${sample}`);
+    for (const step of NAMES) {
+      const values = step === 'd' ? [':::', ...this.parts] : [];
+      const run = shell.start(lineOf(step), scriptOf(step, this.versions[step]), ...values);
+      await sleep(step === 'a' ? this.random.below(600) : 0);
+      if (step === 'a' && kind === 'live-edit') this.set(sample, 'y');
+      if (step === 'a' && kind === 'live-salt')
+        shell.write('salt', `${(this.salt = 1 - this.salt)}`);
+      if (step === 'a' && kind.endsWith('gc')) {
+        const gc = shell.start(this.gcLine(step));
+        if (kind === 'killed-gc')
+          await sleep(this.random.below(600)).then(() => gc.child.kill('SIGKILL'));
+        await gc.ended;
+      }
+      const { status } = await run.ended;
+      if (step === 'e' && (kind === 'refuse' || kind === 'outage')) assert.notEqual(status, 0);
+    }
+    for (const name of ['in/link', `fail-a-${sample}`]) shell.remove(name);
+  }
+
+  async change(kind: Change): Promise<void> {
     const samples = [...this.samples];
     const drawn = this.pick(samples);
     // In the short form, one change must not hide another that comes before the same run.
     const [name, text] = isLong ? drawn : (samples[CHANGES.indexOf(kind)] ?? drawn);
     const step = this.pick(NAMES);
+    if (await this.changeStore(kind, step)) return;
     if (kind === 'edit') this.set(name, /x/i.test(text) ? 'y' : 'x');
     else if (kind === 'recase') this.set(name, text.toUpperCase());
     else if (kind === 'command') this.versions[step] += 1;
     else if (kind === 'salt') this.salt = 1 - this.salt;
     else if (kind === 'reference') this.reference += 1;
     else if (kind === 'parts') this.parts = ['p', this.parts.includes('q') ? 'z' : 'q'];
-    else if (kind === 'remove') {
+    else if (kind === 'add') this.add();
+    else if (kind === 'swap') {
+      const [other = name, otherText = text] = samples.find((each) => each[1] !== text) ?? [];
+      const cwd = join(this.shell.path, 'in');
+      if (other !== name) execSync(`mv ${name} .t; mv ${other} ${name}; mv .t ${other}`, { cwd });
+      this.samples.set(name, otherText).set(other, text);
+    } else if (kind === 'remove' || kind === 'rename') {
+      if (kind === 'rename') this.set(this.add(), text);
       this.samples.delete(name);
       this.shell.remove(`in/${name}`);
     } else {
@@ -183,13 +290,18 @@ class Pipeline {
     return lines.toSorted();
   }
 
-  private async execute(step: Step, status: number, results: number, toRun: number): Promise<void> {
+  private async execute(
+    step: Step,
+    status: number,
+    results: number,
+    toRun: number | null,
+  ): Promise<void> {
     const { shell, trouble } = this;
-    const line = `run ${STEPS[step].options} --output ${step} --workers 2 --rerun changed --retry-failed --max-attempts 2`;
+    const line = lineOf(step);
     const script = scriptOf(step, this.versions[step]);
     const values = step === 'd' ? [':::', ...this.parts] : [];
     if (trouble?.step !== step) {
-      if (isLong || step === 'd') {
+      if (toRun !== null && (isLong || step === 'd')) {
         const { stdout } = await shell.expect(0, `${line} --dry-run --json`, script, ...values);
         assert.equal((JSON.parse(stdout) as { toRun: number }).toRun, toRun, `dry run of ${step}`);
       }
@@ -232,26 +344,41 @@ class Pipeline {
       );
       const keyOf = (input: Input): string => JSON.stringify([step, input]);
       const due = inputs.filter((input) => this.done.get(keyOf(input)) !== version);
+      const excused = inputs.filter((input) => this.excused.delete(keyOf(input)));
       for (const input of due) this.done.set(keyOf(input), version);
       const made = new Map(inputs.map((input) => [input.name, outputOf(step, version, input)]));
       outputs.set(step, made);
       shell.remove('ran');
       const status = made.size === whole[step] ? 0 : trouble?.kind === 'fail' ? 1 : 75;
-      await this.execute(step, status, made.size, due.length);
-      const commands = due.map(({ name, text }) => `${step} ${name} ${text}`);
-      assert.deepEqual(shell.lines('ran'), commands.toSorted(), `the commands of ${step}`);
+      const isExact = !this.isDisturbed && excused.length === 0;
+      await this.execute(step, status, made.size, isExact ? due.length : null);
+      const ran = shell.lines('ran');
+      const commandOf = ({ name, text }: Input): string => `${step} ${name} ${text}`;
+      const optional = this.isDisturbed ? [...due, ...excused] : excused;
+      const commands = new Set([
+        ...(this.isDisturbed ? [] : due.map(commandOf)),
+        ...optional.map(commandOf).filter((command) => ran.includes(command)),
+      ]);
+      assert.deepEqual(ran, [...commands].toSorted(), `the commands of ${step}`);
+      for (const [name, { written }] of step === 'c' && status === 0 ? made : [])
+        assert.equal(readFileSync(join(shell.path, 'each', name, 'file'), 'utf8'), written);
       const expected = [...made].map(([name, { printed }]) => `${name} ${printed}`);
       assert.deepEqual(await this.currentOf(step), expected, `the results of ${step}`);
     }
     this.trouble = null;
+    this.isDisturbed = false;
   }
 }
 
 /** The short form makes several changes before each run. The last run repairs what is left. */
-const roundsOf = (random: SeededRandom): (typeof CHANGES)[number][][] => {
+const roundsOf = (random: SeededRandom): (Change | Disturbance)[][] => {
   if (!isLong)
-    return [['fail'], ['edit', 'recase', 'kill'], ['command', 'remove', 'reference', 'parts']];
-  const drawn = [...CHANGES, ...CHANGES].map((kind) => ({ kind, order: random.unit() }));
+    return [
+      ['fail'],
+      ['edit', 'recase', 'kill'],
+      ['command', 'remove', 'reference', 'parts', 'lose', 'unexport', 'copy'],
+    ];
+  const drawn = [...CHANGES, ...DISTURBANCES].map((kind) => ({ kind, order: random.unit() }));
   return [[], ...drawn.toSorted((a, b) => a.order - b.order).map(({ kind }) => [kind]), []];
 };
 
@@ -262,7 +389,9 @@ for (let seed = FIRST_SEED; seed < FIRST_SEED + amount('FLOCKSTEP_SEEDS', 1, 10)
     const random = new SeededRandom(seed);
     const pipeline = new Pipeline(new Shell(context), random);
     for (const changes of roundsOf(random)) {
-      for (const kind of changes) pipeline.change(kind);
+      context.diagnostic(changes.join(', '));
+      for (const kind of changes)
+        await (isDisturbance(kind) ? pipeline.disturb(kind) : pipeline.change(kind));
       await pipeline.runAndCompare();
     }
   });

@@ -1,5 +1,5 @@
 /** `results`: prints the outcome of each input as a table or as data, or exports the outputs. */
-import { doubtText, type Doubts } from '../../records/items/doubts.ts';
+import { doubtsTexts, type Doubts } from '../../records/items/doubts.ts';
 import { FlockstepError } from '../../records/errors.ts';
 import { wantsColour } from '../../text/format.ts';
 import { openResults, type QueuedJob } from '../../allocations/queued-job.ts';
@@ -77,7 +77,7 @@ const withStates = async (
 ): Promise<Chosen> => {
   const earlier = await noticesBefore(job);
   for (const text of earlier.notices) printWarning(text);
-  const warn = (doubts: Doubts): void => doubtText(doubts).forEach((text) => printWarning(text));
+  const warn = (doubts: Doubts): void => doubtsTexts(doubts).forEach((text) => printWarning(text));
   const hasDone = chosen.samples.some(({ status }) => status === 'done');
   const mark = hasDone ? await stateMarker(job, source, earlier.reason, warn) : null;
   if (mark === null) return chosen;

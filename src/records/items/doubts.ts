@@ -17,20 +17,12 @@ export const fewNames = (names: readonly string[]): string =>
   (names.length > NAMES_SHOWN ? ` and ${names.length - NAMES_SHOWN} more` : '');
 
 /** `line` names the command line of the job. */
-export const doubtText = ({ doubted }: Doubts, line = 'the line'): string[] =>
-  doubted.length === 0
-    ? []
-    : [
-        `in doubt: ${fewNames(doubted)} changed while a command ran; if that is output, declare it ` +
-          `with --makes, and if it was edited, repeat ${line} with --rerun all`,
-      ];
-
-export const doubtsTexts = (doubts: Doubts): string[] => [
-  ...doubtText(doubts),
-  ...(doubts.unlisted.length === 0
-    ? []
-    : [
-        `flockstep does not look into ${fewNames(doubts.unlisted)}, because of more than ` +
-          `${DIRECTORY_NAMES_MAX} names or too many changes; give an input to --with, and output to --makes`,
-      ]),
-];
+export const doubtsTexts = ({ doubted, unlisted }: Doubts, line = 'the line'): string[] =>
+  [
+    doubted.length > 0 &&
+      `in doubt: ${fewNames(doubted)} changed while a command ran; if that is output, declare it ` +
+        `with --makes, and if it was edited, repeat ${line} with --rerun all`,
+    unlisted.length > 0 &&
+      `not compared: flockstep does not look into ${fewNames(unlisted)}, which has more than ` +
+        `${DIRECTORY_NAMES_MAX} names or too many changes; give input to --with, and output to --makes`,
+  ].filter((text) => text !== false);

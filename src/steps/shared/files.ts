@@ -3,7 +3,13 @@ import { hash } from 'node:crypto';
 import { readdirSync, statSync, type BigIntStats } from 'node:fs';
 import { basename, dirname, join, relative } from 'node:path';
 import { hashFile } from '../../fs/content.ts';
-import { freshInputStatus, identityKey, isUnchanged, stampOf } from '../../fs/file-stamp.ts';
+import {
+  freshInputStatus,
+  identityKey,
+  isUnchanged,
+  stampOf,
+  statRenewedInput,
+} from '../../fs/file-stamp.ts';
 import { statInput } from '../../fs/input-calls.ts';
 import { listEntries, yieldIfDue } from '../../fs/listing.ts';
 import { overlapping } from '../../inputs/files/overlapping-reads.ts';
@@ -29,8 +35,8 @@ const throwIfOutage = (path: string, error: unknown): void => {
   if (isOfFileSystem(errnoOf(error) ?? '')) throw storeError('read', path, error);
 };
 
-const statusAt = (path: string): Promise<BigIntStats | null> =>
-  statInput(bytesOfText(path)).catch((error: unknown) => {
+const statusAt = (path: string, statOf = statInput): Promise<BigIntStats | null> =>
+  statOf(bytesOfText(path)).catch((error: unknown) => {
     throwIfOutage(path, error);
     return null;
   });
@@ -38,20 +44,30 @@ const statusAt = (path: string): Promise<BigIntStats | null> =>
 const freshStatusAt = async (path: string): Promise<BigIntStats | null> =>
   (await freshInputStatus(bytesOfText(path))) ?? statusAt(path);
 
-const digestAt = async (path: string): Promise<string | null> => {
-  const found = await hashFile(bytesOfText(path), { maxBytes: HASHED_BYTES_MAX, follow: true });
+const digestAt = async (
+  path: string,
+  onStatus: (status: BigIntStats) => void = () => undefined,
+): Promise<string | null> => {
+  const found = await hashFile(bytesOfText(path), {
+    maxBytes: HASHED_BYTES_MAX,
+    follow: true,
+    onStatus,
+  });
   if (found.kind === 'content') return found.sha256;
   throwIfOutage(path, Object.assign(new Error(found.text), { code: found.errno }));
   return null;
 };
 
-/** The regular files in the order of their names. Follows links, except into a circle. */
+/**
+ * The regular files in the order of their names. Follows links, except into a circle. Opens no
+ * file, so the stamps may be from this host's cache.
+ */
 export const listFiles = async (root: string): Promise<SharedFile[]> => {
   const files: SharedFile[] = [];
   const visit = async (name: string, above: readonly string[]): Promise<void> => {
     await yieldIfDue();
     const path = join(root, name);
-    const status = await freshStatusAt(path);
+    const status = await statusAt(path, statRenewedInput);
     if (status?.isFile() === true) files.push({ name, stamp: stampOf(status) });
     if (status?.isDirectory() !== true || above.includes(identityKey(status))) return;
     const entries = await listEntries(bytesOfText(path)).catch((error: unknown) =>
@@ -75,10 +91,14 @@ export const readShared = async (
   let bytes = 0;
   for (const file of files.toSorted((a, b) => a.stamp.bytes - b.stamp.bytes)) {
     bytes += file.stamp.bytes;
-    if (bytes > HASHED_BYTES_MAX) break;
     await yieldIfDue();
-    const sha256 = await digestAt(join(root, file.name));
-    if (sha256 !== null) file.sha256 = sha256;
+    const path = join(root, file.name);
+    const restamp = (status: BigIntStats | null): void => {
+      if (status !== null) file.stamp = stampOf(status);
+    };
+    const sha256 = bytes > HASHED_BYTES_MAX ? null : await digestAt(path, restamp);
+    if (sha256 === null) restamp(await freshStatusAt(path));
+    else file.sha256 = sha256;
   }
   const lines = files.map(({ name, stamp, sha256 }) => [
     name,
