@@ -6,6 +6,7 @@ import json
 import os
 import pathlib
 import re
+import shlex
 import shutil
 import subprocess
 import sys
@@ -50,6 +51,10 @@ def install_and_build() -> None:
     if (prefix / "include/node/common.gypi").exists():
         # npm would download these headers, which a cluster often cannot.
         os.environ.setdefault("npm_config_nodedir", str(prefix))
+        if not (prefix / "include/node/uv.h").exists():
+            # A Node that is linked against a shared libuv, as conda's, has its headers here.
+            flag = shlex.quote(f"-I{prefix}/include")
+            os.environ["CPPFLAGS"] = f"{os.environ.get('CPPFLAGS', '')} {flag}"
     output_of("npm", "ci", "--include=dev", "--no-audit", "--no-fund")
 
 

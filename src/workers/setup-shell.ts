@@ -35,7 +35,7 @@ const SAVE_BEFORE_END =
  * `exec` runs no EXIT trap, and the setup may replace that trap, so bash saves before each command
  * that may end it. `echo` treats backslashes as /bin/sh does, for setups that were written for that.
  * It also lists each `export` and `unset`: one that changes nothing here may do so for another master.
- * `module` and `conda activate` are functions that only an interactive shell has for certain.
+ * `module`, `conda` and `mamba` are functions that only an interactive shell has for certain.
  */
 const OF_BASH = String.raw`set -T
 __flockstep_list() { printf '%s\0' "$1" >>"$__flockstep_files/named" || :; }
@@ -53,7 +53,21 @@ if [ "$(type -t conda)" != function ] && __flockstep_conda=$(type -P conda || ty
       *) "$program" "$@";;
     esac
   }
-fi >/dev/null 2>&1`;
+fi >/dev/null 2>&1
+__flockstep_mamba() {
+  local program code
+  program=$(type -P "$1") || program=$MAMBA_EXE
+  shift
+  case " $* " in
+    ' activate '*|' deactivate '*) code=$("$program" shell "$@" --shell bash) && eval "$code";;
+    *) "$program" "$@";;
+  esac
+}
+for __flockstep_name in micromamba mamba; do
+  [ "$(type -t $__flockstep_name)" != function ] &&
+    { type -P $__flockstep_name || [[ $MAMBA_EXE = */$__flockstep_name ]]; } &&
+    eval "$__flockstep_name() { __flockstep_mamba $__flockstep_name \"\$@\"; }"
+done >/dev/null 2>&1`;
 
 /** One line, so that the shell's messages count the lines of the setup from 1. */
 const RUNNING =

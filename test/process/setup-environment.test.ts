@@ -83,6 +83,22 @@ test('module and conda activate are loaded from imitated installations', (t) => 
   assert.equal(runSetup(t, 'command -v module').status, 1);
 });
 
+test('micromamba and mamba activate an imitated environment, or fail the setup', (t) => {
+  const home = temporaryDirectory(t);
+  for (const name of ['micromamba', 'mamba']) {
+    const program = join(home, 'bin', name);
+    const answers =
+      '"shell activate sim --shell bash") echo "export ACTIVE=sim";; list) echo ran;;';
+    writeProgram(program, `case "$*" in ${answers} *) exit 3;; esac`);
+    for (const found of [{ MAMBA_EXE: program }, { PATH: `${home}/bin:/usr/bin` }]) {
+      const { stdout, changes } = runSetup(t, `set -eu; ${name} list; ${name} activate sim`, found);
+      assert.deepEqual([stdout, changes], ['ran\n', { ACTIVE: 'sim' }]);
+      assert.equal(runSetup(t, `${name} activate absent`, found).status, 3);
+    }
+  }
+  assert.equal(runSetup(t, 'type -t micromamba | grep function').status, 1);
+});
+
 for (const starter of ['python', 'threads'] as const)
   test(`${starter}: the commands of all masters get the variables, and the setup's daemon lives on`, async (t) => {
     const place = temporaryDirectory(t);
