@@ -21,6 +21,17 @@ const SCRIPT = `
 const plain = (text: string): string =>
   text.replaceAll(/^--- \S+ \(.*UTC$/gm, '---').replaceAll(/ after .*/g, '');
 
+test('the log of a killed command says why it may lack output', async (t) => {
+  const cwd = temporaryDirectory(t);
+  const ask = async (...words: string[]): Promise<string> =>
+    (await flockstep(t, words, { cwd }).ended).stdout;
+  const script = 'head -c $1 /dev/zero; [ $2 = exits ] && exit 1; kill $$';
+  const values = [':::', '0', '9', '8192', ':::', 'exits', 'killed'];
+  await ask('run', '--max-attempts', '1', '--', 'sh', '-c', script, 'sh', '{1}', '{2}', ...values);
+  const notes = (await ask('logs', '--failed')).match(/^--- stdout .*?:(?= .*python3 -u)/gm);
+  assert.deepEqual(notes?.toSorted(), ['--- stdout is empty:', '--- stdout may lack its end:']);
+});
+
 test('an item is followed from before its start to its end, whatever ends it', async (t) => {
   const cwd = temporaryDirectory(t);
   const start = (...words: string[]): Watched => {

@@ -20,6 +20,10 @@ import { StatusFollower } from '../../api/status/follower.ts';
 const POLL_MS = 500;
 /** A search for an item may read the whole ledger, so it pauses this many times as long as it took. */
 const SEARCH_PAUSE_FACTOR = 4;
+const SILENCE_MS = 10_000;
+
+export const BUFFERING =
+  'many programs hold it in a buffer until they exit; `python3 -u` or `stdbuf -oL PROGRAM` writes each line';
 
 export interface FollowedItem {
   readonly epoch: string;
@@ -107,7 +111,8 @@ export class ItemFollower {
       only: (shards) => shardOf(item, shards),
       applied: attempts.note.bind(attempts),
     });
-    let hasBegun = false;
+    let beganMs: number | undefined;
+    let hasStdout = false;
     for (;;) {
       // The masters are read before the ledger, and the ledger before the logs: if one of them
       // says that nothing more will happen, the next one is final.
@@ -120,7 +125,8 @@ export class ItemFollower {
       const isStopped = !isActive(this.job) || status.epoch !== epoch;
       const alive = new Set(status.masters.flatMap((it) => (it.alive ? [it.incarnation] : [])));
       for (const entry of attempts.read({ nowMs: performance.now(), state, alive, isStopped })) {
-        hasBegun = true;
+        beganMs ??= performance.now();
+        hasStdout ||= 'stream' in entry && entry.stream === 'stdout';
         yield entry;
         if (DATA.stdout.isClosed) return;
       }
@@ -128,7 +134,10 @@ export class ItemFollower {
       if (attempts.isIdle && (isStopped || isLeftOut || !isOpen(state)))
         return this.conclude(state, isLeftOut);
       if (this.job.isSuspended) await this.sayOnce('waiting for a master that may be suspended');
-      if (!hasBegun && isOpen(state)) await this.sayOnce('waiting for the item to start');
+      if (beganMs === undefined) {
+        if (isOpen(state)) await this.sayOnce('waiting for the item to start');
+      } else if (!hasStdout && state.phase === 'leased' && performance.now() - beganMs > SILENCE_MS)
+        await this.sayOnce(`stdout is empty so far: ${BUFFERING}`);
       await sleep(POLL_MS);
     }
   }

@@ -41,7 +41,7 @@ import type { Parsed } from '../../options/parse.ts';
 import { namedPlace } from '../place.ts';
 import { printData, printMessage } from '../../terminal/output.ts';
 import type { FollowedEntry } from '../../job/logs/attempt-follower.ts';
-import { ItemFollower } from './logs-follow.ts';
+import { BUFFERING, ItemFollower } from './logs-follow.ts';
 import { readListing } from '../../job/results/results.ts';
 
 type End = Extract<LogEntry, { kind: 'end' }> & {
@@ -122,6 +122,14 @@ const missing = (end: End, printed: Printed, referred: Printed): string[] =>
 const leftovers = ({ leftoversKilled }: End): string[] =>
   leftoversKilled === true ? ['--- the command left processes running, which were killed\n'] : [];
 
+/** A program that holds its output in a buffer writes nothing, or blocks of at least this size. */
+const BUFFER_BYTES_MIN = 4096;
+
+const buffered = ({ timedOut, signal, stdout: { bytes } }: End): string[] => {
+  if ((!timedOut && signal === null) || (bytes > 0 && bytes < BUFFER_BYTES_MIN)) return [];
+  return [`--- ${bytes === 0 ? 'stdout is empty' : 'stdout may lack its end'}: ${BUFFERING}\n`];
+};
+
 const heading = ({ item, name, token, startedAt, host, isContinued }: Head): string => {
   const when = new Date(startedAt).toISOString().replace('T', ' ').slice(0, 19);
   const where = host === undefined ? '' : ` on ${printable(host)}`;
@@ -162,7 +170,11 @@ const printAsText = async (entries: AsyncIterable<Entry>): Promise<Found> => {
       printed[entry.stream] += entry.bytes.length;
       await printData(entry.bytes);
     } else if (entry.kind === 'end') {
-      const remarks = [...missing(entry, printed, referred), ...leftovers(entry)].join('');
+      const remarks = [
+        ...missing(entry, printed, referred),
+        ...buffered(entry),
+        ...leftovers(entry),
+      ].join('');
       await printData(`${closeLine()}${remarks}--- ${ending(entry)}\n`);
     } else
       await printData(
