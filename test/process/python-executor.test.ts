@@ -5,7 +5,7 @@ import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { after, describe, test, type TestContext } from 'node:test';
 import { environment, FLOCKSTEP } from '../../bench/product.ts';
 import { helperEnvironment } from '../../src/records/helper-environment.ts';
@@ -27,13 +27,20 @@ const SUITES = [
   'stored.Stored',
   'interrupted.Interrupted',
 ];
+/** These depend most on byte code, on audit events and on `multiprocessing`. */
+const ON_EACH_PYTHON = [
+  'plain_loop.PlainLoop.test_scripts_give_the_results_of_a_plain_loop',
+  'calls.Calls.test_definitions_of_the_script_work_in_this_run_and_the_next',
+];
+/** `.ci/run` installs the oldest and the newest Python that the package supports. */
+const OTHER_PYTHONS = process.env['FLOCKSTEP_TEST_PYTHONS']?.split(':') ?? [''];
 const PATIENCE_MS = isLong ? 3_600_000 : 400_000;
 
 /** The tests start Python a hundred times, and share its compiled modules. */
 const BYTECODE = mkdtempSync(join(tmpdir(), 'flockstep-tmp-'));
 after(() => rmSync(BYTECODE, { recursive: true, force: true }));
 
-const runTest = async (context: TestContext, name: string): Promise<void> => {
+const runTest = async (context: TestContext, name: string, python = PYTHON): Promise<void> => {
   const [cwd, bin] = [temporaryDirectory(context), temporaryDirectory(context)];
   const launcher = `#!/bin/sh\nexec ${shellWords(FLOCKSTEP)} "$@"\n`;
   writeFileSync(join(bin, 'flockstep'), launcher, { mode: 0o755 });
@@ -47,7 +54,7 @@ const runTest = async (context: TestContext, name: string): Promise<void> => {
     PYTHONPYCACHEPREFIX: BYTECODE,
     PYTHONPATH: `${PACKAGE_PATH}:${FOLDER}`,
   };
-  const child = spawn(PYTHON, ['-Xfaulthandler', '-m', 'unittest', name], {
+  const child = spawn(python, ['-Xfaulthandler', '-m', 'unittest', name], {
     cwd,
     env,
     stdio: ['ignore', 'ignore', 'pipe'],
@@ -62,6 +69,12 @@ const runTest = async (context: TestContext, name: string): Promise<void> => {
 };
 
 describe('the Python package', { concurrency: 3 }, () => {
+  for (const python of OTHER_PYTHONS)
+    for (const name of ON_EACH_PYTHON) {
+      const skip = python === '' && 'FLOCKSTEP_TEST_PYTHONS names no other Python';
+      const title = `${basename(python) || 'another Python'}: ${name.split('.test_')[1]?.replaceAll('_', ' ')}`;
+      test(title, { skip }, (context) => runTest(context, name, python));
+    }
   for (const suite of SUITES) {
     const source = readFileSync(join(FOLDER, `${suite.split('.')[0]}.py`), 'utf8');
     const skip = NUMERIC.includes(suite) ? missingNumerics() : missingCloudpickle;

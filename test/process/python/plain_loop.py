@@ -5,15 +5,18 @@ form each has its own.
 """
 from __future__ import annotations
 
+import compileall
 import concurrent.futures
 import json
 import os
 import pathlib
 import re
+import shutil
 import sys
 import types
 import unittest
 from typing import Any
+from unittest import mock
 
 import flockstep
 from support import lines, run
@@ -70,6 +73,13 @@ def stored_calls(folder: str) -> set[str]:
 
 class PlainLoop(unittest.TestCase):
     maxDiff = None
+
+    def setUp(self) -> None:
+        """Some sixty processes import the package. Without byte code, each would compile it."""
+        shutil.copytree(flockstep.__path__[0], "compiled/flockstep")
+        with mock.patch("sys.pycache_prefix", None):
+            compileall.compile_dir("compiled", quiet=1)
+        os.environ["PYTHONPATH"] = f"{os.path.abspath('compiled')}:{os.environ['PYTHONPATH']}"
 
     def results(self, folder: str, titles: list[str], is_edited: bool) -> dict[str, str]:
         for title in titles:
