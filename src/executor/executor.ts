@@ -27,7 +27,7 @@ import { Channel, type Request } from './channel.ts';
 import { listKeptCalls, takeOverCalls } from './earlier-calls.ts';
 import { JobLine } from './job-line.ts';
 import { LocalMaster } from './local-master.ts';
-import { OpenCalls } from './open-calls.ts';
+import { CALLS_AT_ONCE, OpenCalls } from './open-calls.ts';
 import { CallRequests } from './requests.ts';
 import type { Runner, RunnerEvents } from './runner.ts';
 import { SubmittedNodes } from './submitted-nodes.ts';
@@ -38,8 +38,6 @@ const POLL = { local: { leastMs: 25, mostMs: 1_000 }, nodes: { leastMs: 500, mos
 const ABANDON_DELAY_MS = 200;
 /** How long a program that leaves waits for its own master to select the calls that were done. */
 const KEEPING_MS_MAX = 5_000;
-/** The stored outcomes of this many calls are read together. */
-const REQUESTS_AT_ONCE = 256;
 
 interface Opened {
   readonly directory: RealDirectory;
@@ -145,7 +143,7 @@ class Session {
         this.newsAtMs = performance.now();
         calls.note(change);
       }
-    calls.readUnseen();
+    await calls.deliverEnded();
     if (failure !== null) throw failure.error;
     calls.noteLeases(this.runner.workers);
   }
@@ -159,9 +157,11 @@ class Session {
   private async receiveAll(): Promise<void> {
     const { inbox, calls } = this;
     while (inbox.length > 0) {
-      const requests = inbox.slice(0, REQUESTS_AT_ONCE);
+      const requests = inbox.slice(0, CALLS_AT_ONCE);
       calls.expireFiles();
-      await calls.readAhead(requests.filter((request) => request.type === 'call'));
+      const added = requests.filter((request) => request.type === 'call');
+      do await calls.readAhead(added);
+      while (!calls.canAdd(added));
       for (const request of requests) this.receive(request);
       await yieldIfDue();
       inbox.splice(0, requests.length);

@@ -69,12 +69,14 @@ export class CallHistory {
     };
   }
 
-  /** The only result that `choose` may read, as things are now. */
-  likelyResult(call: Call): EndedItem | undefined {
+  /** The only ending that `choose` may read, as things are now. */
+  likelyEnding(call: Call): EndedItem | undefined {
     const { own, latest } = this.endedOf(call);
     const item = own ?? (this.rerun === 'changed' ? undefined : latest);
-    if (item === undefined || this.rerun === 'all' || this.failures.has(item)) return undefined;
-    return this.stored.done(item);
+    if (item === undefined || this.rerun === 'all') return undefined;
+    const failure = this.failures.get(item);
+    if (failure === undefined) return this.stored.done(item);
+    return this.retriesFailed ? undefined : failure;
   }
 
   choose(call: Call): Choice {
@@ -98,9 +100,12 @@ export class CallHistory {
   }
 
   private afterFailure(failed: EndedItem, call: Call): Choice {
-    const { item, token, state, ending } = failed;
-    const hasNotRun = state.cancelled === true || ending?.result.exitStatus === HOST_FAILED;
-    const outcome = hasNotRun || this.retriesFailed ? null : this.stored.read(failed, call);
+    const { item, token, state } = failed;
+    const runsAnyway =
+      this.retriesFailed ||
+      state.cancelled === true ||
+      failed.ending?.result.exitStatus === HOST_FAILED;
+    const outcome = runsAnyway ? null : this.stored.read(failed, call);
     return outcome === null || isStale(outcome)
       ? { item, failedToken: token }
       : { item, kept: failed, outcome: { ...outcome, doubt: 'failure' } };

@@ -17,13 +17,14 @@ import type { JobLine } from './job-line.ts';
 import { Outcomes, type Outcome } from './outcomes.ts';
 import type { CallRequests } from './requests.ts';
 import { CallFiles } from '../job/store/call-files.ts';
-import { ResultRecords } from '../job/results/records.ts';
 import type { SharedDirectory } from '../ports/directory.ts';
 import { invariant } from '../records/assert.ts';
 import { doneItem, endedIn } from './stored-endings.ts';
 
 /** A record that stays unseen for longer than a client caches a directory was removed. */
 const UNSEEN_MS_MAX = 65_000;
+/** The outcomes of this many calls are read together. */
+export const CALLS_AT_ONCE = 256;
 
 interface OpenCall extends Pick<Choice, 'item' | 'failedToken'> {
   readonly call: Call;
@@ -31,6 +32,11 @@ interface OpenCall extends Pick<Choice, 'item' | 'failedToken'> {
   /** The position of the request that has added it. */
   position?: number;
   isRunning?: true;
+}
+
+interface EndedCall extends OpenCall {
+  readonly ended: EndedItem;
+  readonly sinceMs: number;
 }
 
 /** Returns how often `key` has been counted, including this time. */
@@ -58,7 +64,6 @@ export class OpenCalls {
   private readonly channel: Channel;
   private readonly requests: CallRequests;
   private readonly files: CallFiles;
-  private readonly records: ResultRecords;
   private readonly outcomes: Outcomes;
   private readonly history: CallHistory;
   private readonly names = new Map<string, number>();
@@ -66,8 +71,8 @@ export class OpenCalls {
   private readonly byItem = new Map<string, OpenCall>();
   /** The last open item that an earlier program has left to the nodes, by the identity of its call. */
   private readonly inherited = new Map<string, string>();
-  /** Each reads a record again that this host has not seen yet. */
-  private readonly unseen: (() => void)[] = [];
+  /** The calls that have ended, and whose records this host has not seen yet. */
+  private readonly undelivered: EndedCall[] = [];
 
   constructor(
     { output, values }: JobLine,
@@ -82,8 +87,7 @@ export class OpenCalls {
     this.channel = channel;
     this.requests = requests;
     this.files = new CallFiles(output, states, selection);
-    this.records = new ResultRecords(output);
-    this.outcomes = new Outcomes(output, this.files, this.records);
+    this.outcomes = new Outcomes(output, this.files);
     this.history = new CallHistory(values, {
       has: (item) =>
         this.inherited.get(identityIn(item)) === item ||
@@ -94,7 +98,7 @@ export class OpenCalls {
   }
 
   get isEmpty(): boolean {
-    return !this.awaitsJob && this.unseen.length === 0;
+    return !this.awaitsJob && this.undelivered.length === 0;
   }
 
   get awaitsJob(): boolean {
@@ -108,7 +112,7 @@ export class OpenCalls {
   /** For the first poll, which reports no changes. */
   noteEnded(directory: SharedDirectory): void {
     for (const shard of this.states())
-      for (const ended of endedIn(shard, directory, this.records)) this.note(ended);
+      for (const ended of endedIn(shard, directory, this.outcomes)) this.note(ended);
   }
 
   /** The script or another program may have changed files since the last comparison. */
@@ -116,9 +120,14 @@ export class OpenCalls {
     this.files.expire();
   }
 
-  /** Reads, several at a time, what `add` needs for those of these calls that are done. */
+  /** Reads, several at a time, what `add` needs for those of these calls that have ended. */
   readAhead(calls: readonly Call[]): Promise<void> {
-    return this.outcomes.readAhead(calls.flatMap((call) => this.history.likelyResult(call) ?? []));
+    return this.outcomes.readStored(this.endingsOf(calls));
+  }
+
+  /** A call of an earlier program may end while `readAhead` reads. */
+  canAdd(calls: readonly Call[]): boolean {
+    return this.endingsOf(calls).every((ended) => this.outcomes.hasRead(ended));
   }
 
   add(call: Call): void {
@@ -131,7 +140,7 @@ export class OpenCalls {
     if (kept.state.phase === 'done') this.requests.keep(open.item, name);
     else this.requests.select(itemOf(open));
     if (outcome) this.send(open, outcome);
-    else this.deliver(open, kept);
+    else this.undelivered.push({ ...open, ended: kept, sinceMs: performance.now() });
   }
 
   noteAdded(items: readonly NewItem[], position: number): void {
@@ -158,7 +167,7 @@ export class OpenCalls {
     if (cancelled ? request < (open.position ?? Infinity) : change.token === open.failedToken)
       return;
     this.forget(open);
-    this.deliver(open, change);
+    this.undelivered.push({ ...open, ended: change, sinceMs: performance.now() });
   }
 
   /** A master also holds leases ahead. It starts them in order, so only its first ones run. */
@@ -177,8 +186,17 @@ export class OpenCalls {
     }
   }
 
-  readUnseen(): void {
-    for (const read of this.unseen.splice(0)) read();
+  async deliverEnded(): Promise<void> {
+    const waiting = this.undelivered.splice(0);
+    for (let at = 0; at < waiting.length; at += CALLS_AT_ONCE) {
+      const calls = waiting.slice(at, at + CALLS_AT_ONCE);
+      const outcomes = await this.outcomes.ofNew(calls);
+      for (const [index, call] of calls.entries()) this.deliver(call, outcomes[index] ?? null);
+    }
+  }
+
+  private endingsOf(calls: readonly Call[]): EndedItem[] {
+    return calls.flatMap((call) => this.history.likelyEnding(call) ?? []);
   }
 
   private forget({ call, item }: OpenCall): void {
@@ -206,11 +224,10 @@ export class OpenCalls {
     return doneItem(shard.epoch, item, state);
   }
 
-  private deliver(open: OpenCall, ended: EndedItem, sinceMs = performance.now()): void {
-    const { call, name, item } = open;
-    const outcome = this.outcomes.ofNew(ended, call);
+  private deliver(open: EndedCall, outcome: Outcome | null): void {
+    const { call, name, item, sinceMs } = open;
     if (outcome === null && performance.now() - sinceMs < UNSEEN_MS_MAX)
-      return void this.unseen.push(() => this.deliver(open, ended, sinceMs));
+      return void this.undelivered.push(open);
     if (outcome?.doubt !== 'argv') return this.send(open, outcome ?? { line: '' });
     // An earlier script has added the item, which has therefore run with that script's options.
     this.run({ call, name, item: callKeyOf(call.identity, call.version, generationIn(item) + 1) });

@@ -1,16 +1,21 @@
 /** Reads how a call has ended. src/python/flockstep/_outcome.py describes its last line. */
-import { lastLinesOf } from '../fs/tail.ts';
+import { resolve } from 'node:path';
+import { limitTo } from '../fs/sync-slots.ts';
+import { readLastLines } from '../fs/tail.ts';
 import { ResultRecords } from '../job/results/records.ts';
 import type { EndedItem } from '../ledger/shard/follower.ts';
+import { invariant } from '../records/assert.ts';
 import {
   callOf,
   OUTCOME_BYTES_MAX,
   outcomeFieldsIn,
   versionIn,
+  type OutcomeFields,
 } from '../records/items/python-call.ts';
-import { inlineBytesOf, type Result } from '../records/result.ts';
+import { outputLayout } from '../records/output-layout.ts';
+import { inlineBytesOf, stagedOf, type Result } from '../records/result.ts';
 import { plural } from '../words/words.ts';
-import type { CallFiles } from '../job/store/call-files.ts';
+import type { CallFiles, Differences } from '../job/store/call-files.ts';
 import { Losses } from '../job/store/losses.ts';
 import type { Call } from './call.ts';
 
@@ -27,6 +32,8 @@ type Doubt = 'code' | 'argv' | 'file' | 'sharing' | 'failure';
 export interface Outcome {
   /** '' if the worker has not answered. */
   readonly line: string;
+  /** The call has ended during this run. */
+  readonly isNew?: true;
   /** Why the value is gone. */
   readonly loss?: string;
   readonly doubt?: Doubt;
@@ -44,95 +51,162 @@ export interface Outcome {
   };
 }
 
-const lastLines = (
-  records: ResultRecords,
-  record: Result,
-  stream: 'stdout' | 'stderr',
-): string[] => {
-  const { file } = record[stream];
-  if (!file) return inlineBytesOf(record[stream]).toString().trimEnd().split('\n');
-  const path = records.contentPath(record, file.sha256);
-  return path === null ? [] : lastLinesOf(path, OUTCOME_BYTES_MAX).filter((line) => line !== '');
-};
+/** What the files say about an ended call. */
+interface Reading {
+  readonly token: number;
+  readonly record: Result | null | 'unseen';
+  /** The end of the stream that tells how the call has ended. Null if this host does not see it. */
+  readonly lines: readonly string[] | null;
+  readonly fields: OutcomeFields | null;
+  readonly differences: Differences;
+}
 
-/** Null while this host does not see the call's output. */
-const answerIn = (
-  records: ResultRecords,
-  ended: EndedItem,
-  record: Result | null,
-): Outcome | null => {
-  const { item, status, state, ending } = ended;
-  const hasAnswer = [0, RAISED, HOST_FAILED].includes(record?.exitStatus ?? -1);
-  const lines =
-    record === null ? [''] : lastLines(records, record, hasAnswer ? 'stdout' : 'stderr');
-  if (lines.length === 0) return null;
-  const line = hasAnswer ? (lines.at(-1) ?? '') : '';
-  if (status === 'done') return { line };
+const NO_DIFFERENCES: Differences = { inputs: [], outputs: [] };
+const withOpenFile = limitTo(64);
+
+const hasAnswer = (record: Result | null): boolean =>
+  [0, RAISED, HOST_FAILED].includes(record?.exitStatus ?? -1);
+
+const answerIn = (ended: EndedItem, record: Result | null, lines: readonly string[]): Outcome => {
+  const line = hasAnswer(record) ? (lines.at(-1) ?? '') : '';
+  if (ended.status === 'done') return { line };
+  const { item, state, ending } = ended;
   const failure = {
     item: item.slice(0, ID_DIGITS),
     reason: `${ending?.reason ?? state.reason} (${plural(state.attempts, 'attempt')})`,
     host: ending?.result.host ?? '',
     isCancelled: state.cancelled === true,
-    stderr: hasAnswer ? '' : lines.slice(-STDERR_LINES).join('\n'),
+    stderr: hasAnswer(record) ? '' : lines.slice(-STDERR_LINES).join('\n'),
   };
   return { line, failure };
 };
 
 /** Asks the same `Losses` and `CallFiles` as `results` and `why`, and adds what only the script knows. */
 export class Outcomes {
+  private readonly output: string;
   private readonly records: ResultRecords;
   private readonly losses: Losses;
   private readonly files: CallFiles;
-  private ahead = new Map<string, Result>();
+  private stored = new Map<string, Reading>();
 
   constructor(output: string, files: CallFiles, records = new ResultRecords(output)) {
+    this.output = resolve(output);
     this.records = records;
     this.losses = new Losses(output);
     this.files = files;
   }
 
-  /** For a call that has just ended. Null while this host does not see its record. */
-  ofNew(ended: EndedItem, call: Call): Outcome | null {
-    const record = this.records.ofEnded(ended);
-    return record === 'unseen' ? null : this.judge(ended, call, record, false);
+  /** For calls that have just ended. Null for each whose record this host does not see yet. */
+  async ofNew(
+    calls: readonly { readonly ended: EndedItem; readonly call: Call }[],
+  ): Promise<(Outcome | null)[]> {
+    const items = calls.map(({ ended }) => ended);
+    const readings = await this.readAll(items, false);
+    return calls.map(({ ended, call }) => {
+      const outcome = this.judge(ended, call, readings.get(ended.item) as Reading);
+      return outcome && { ...outcome, isNew: true };
+    });
   }
 
-  /** Spares `ofStored` its blocking reads for these items, until the next call. */
-  async readAhead(items: readonly EndedItem[]): Promise<void> {
-    const done = items.filter(({ state }) => state.phase === 'done');
-    const records = (await this.records.readFinished(done)).filter((record) => record !== null);
-    await this.files.compareAhead(records);
-    this.ahead = new Map(records.map((record) => [record.item, record]));
+  /** Reads what `ofStored` needs for these items, and forgets the others. */
+  async readStored(items: readonly EndedItem[]): Promise<void> {
+    this.stored = await this.readAll(items, true);
   }
 
-  private ofFinished(ended: EndedItem): Result | null {
-    const record = this.ahead.get(ended.item);
-    return record?.token === ended.token ? record : this.records.ofFinished(ended);
+  hasRead({ item, token }: EndedItem): boolean {
+    return this.stored.get(item)?.token === token;
   }
+
+  /** Like `ResultRecords.ofAttempt`, but uses what `readStored` has found. */
+  readonly ofAttempt: ResultRecords['ofAttempt'] = (attempt, status) => {
+    const reading = this.stored.get(attempt.item);
+    const record = reading?.token === attempt.token ? reading.record : 'unseen';
+    return record === 'unseen' ? this.records.ofAttempt(attempt, status) : record;
+  };
 
   /** For a call that had ended before the script made it. */
   ofStored(ended: EndedItem, call: Call): Outcome | null {
-    const { phase } = ended.state;
-    const record = phase === 'done' ? this.ofFinished(ended) : this.records.ofEnded(ended);
+    invariant(this.hasRead(ended), 'a stored outcome is read before its call is added');
+    const reading = this.stored.get(ended.item) as Reading;
+    const { record, fields } = reading;
     if (record === 'unseen') return null;
+    const { phase } = ended.state;
     const isPublished = phase === 'done' || (phase === 'failed' && record !== null);
-    const loss = isPublished ? this.losses.ofRecord(record) : null;
-    if (loss !== null) return { line: '', loss: loss.reason };
-    return this.judge(ended, call, record, ended.status === 'done');
+    const loss = isPublished ? this.losses.ofRecord(record, fields) : null;
+    return loss === null ? this.judge(ended, call, reading) : { line: '', loss: loss.reason };
   }
 
-  private judge(
-    ended: EndedItem,
-    call: Call,
-    record: Result | null,
-    checksOutputs: boolean,
-  ): Outcome | null {
-    const answer = answerIn(this.records, ended, record);
-    if (answer === null) return null;
-    const fields = outcomeFieldsIn(answer.line);
+  /** Those that lie where they should. The ledger holds a short record until its item is done. */
+  private async readRecords(
+    items: readonly EndedItem[],
+    isStored: boolean,
+  ): Promise<Map<string, Result>> {
+    const { records } = this;
+    const found = new Map<string, Result>();
+    const take = (read: readonly (Result | null)[]): void => {
+      for (const record of read) if (record !== null) found.set(record.item, record);
+    };
+    const wanted = items.filter(({ state }) => state.sealed === undefined && !state.cancelled);
+    const committing = wanted.filter(({ state }) => state.phase === 'committing');
+    take(await Promise.all(committing.map((ended) => records.readStaged(ended))));
+    if (!isStored && wanted.length > 0) records.expireTables();
+    for (const status of ['done', 'failed'] as const) {
+      const rest = wanted.filter((ended) => ended.status === status && !found.has(ended.item));
+      take(await records.readFinished(rest, status));
+    }
+    return found;
+  }
+
+  private async readAll(
+    items: readonly EndedItem[],
+    isStored: boolean,
+  ): Promise<Map<string, Reading>> {
+    const found = await this.readRecords(items, isStored);
+    const readings = new Map<string, Reading>();
+    const read = async (ended: EndedItem): Promise<void> => {
+      const { item, token, status, state } = ended;
+      const isFinished = isStored && state.phase === 'done';
+      const record =
+        found.get(item) ??
+        (isFinished ? this.records.ofFinished(ended) : this.records.ofEnded(ended));
+      const lines = record === 'unseen' ? null : await this.lastLinesOf(record);
+      const isAnswered = record !== 'unseen' && hasAnswer(record);
+      const fields = isAnswered ? outcomeFieldsIn(lines?.at(-1) ?? '') : null;
+      const differences = fields
+        ? await this.files.differences(fields, isStored && status === 'done')
+        : NO_DIFFERENCES;
+      readings.set(item, { token, record, lines, fields, differences });
+    };
+    await Promise.all(items.map(read));
+    return readings;
+  }
+
+  private async lastLinesOf(record: Result | null): Promise<string[] | null> {
+    if (record === null) return [];
+    const stream = record[hasAnswer(record) ? 'stdout' : 'stderr'];
+    if (!stream.file) return inlineBytesOf(stream).toString().trimEnd().split('\n');
+    const { sha256, bytes } = stream.file;
+    const read = async (path?: string | Buffer | null): Promise<string[] | null> =>
+      typeof path === 'string'
+        ? withOpenFile(() => readLastLines(resolve(this.output, path), bytes, OUTCOME_BYTES_MAX))
+        : null;
+    const published = outputLayout.file(sha256);
+    // The file may move from its stage between two reads. The last search also clears a client's cache.
+    const lines =
+      (await read(published)) ??
+      (await read(stagedOf(record).find((file) => file.sha256 === sha256)?.path)) ??
+      (await read(published)) ??
+      (await read(this.records.contentPath(record, sha256)));
+    return lines?.filter((line) => line !== '') ?? null;
+  }
+
+  private judge(ended: EndedItem, call: Call, reading: Reading): Outcome | null {
+    const { record, lines, fields, differences } = reading;
+    if (record === 'unseen' || lines === null) return null;
+    const answer = answerIn(ended, record, lines);
     if (fields === null)
       return answer.failure ? answer : { ...answer, loss: 'max_output has cut its output' };
-    const outputs = checksOutputs ? this.files.changedOutputs(ended.item, fields) : [];
+    const outputs = this.files.changedOutputs(ended.item, differences);
     this.files.noteOutputs(fields);
     const stored = callOf(record ?? {});
     if (fields.edited === true || versionIn(ended.item) !== call.version)
@@ -141,7 +215,7 @@ export class Outcomes {
     // An older release has not recorded what pickled arguments share. Those in JSON share nothing.
     const shared = fields.shared ?? (stored?.arguments.startsWith('[') === true ? '' : call.shared);
     if (shared !== call.shared) return { ...answer, doubt: 'sharing' };
-    const file = this.files.changedInputs(fields)[0] ?? outputs[0];
+    const file = differences.inputs[0] ?? outputs[0];
     return file === undefined ? answer : { ...answer, doubt: 'file', file };
   }
 }

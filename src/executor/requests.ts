@@ -1,7 +1,7 @@
 /** Stores an executor's calls and cancellations as requests. Those that pile up share one. */
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { ShardState } from '../ledger/rules/ledger.ts';
-import type { NewItem } from '../ledger/rules/requests.ts';
+import { finishedItemOf, type NewItem } from '../ledger/rules/requests.ts';
 import type { Appended, WritingPorts } from '../steering/log.ts';
 import { storeAdd, storeCancel } from '../steering/store.ts';
 import { KeptCalls } from './kept-calls.ts';
@@ -10,16 +10,6 @@ import { layout } from '../records/layout.ts';
 
 /** Keeps a list below its limit of bytes, even if every call has the longest arguments. */
 const ITEMS_PER_REQUEST = 10_000;
-
-/** The ledger needs no values to select a done item, and a list of calls is half as long without them. */
-const finishedItemOf = (item: string, name: string): NewItem => ({
-  item,
-  name,
-  bytes: 0,
-  parent: null,
-  adopted: false,
-  isFinished: true,
-});
 
 const takeFrom = <T>(queue: Map<string, T>): T[] => {
   const taken: T[] = [];

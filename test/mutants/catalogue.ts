@@ -177,8 +177,8 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'records-of-done-calls-block-the-loop',
     file: 'executor/outcomes.ts',
-    text: 'record?.token === ended.token ?',
-    replacement: 'record?.token === ended.token + 1 ?',
+    text: 'found.set(record.item, record)',
+    replacement: 'found.set(record.epoch, record)',
     tests: ['process/python-resume'],
     pattern: /reads the ledger once/,
   },
@@ -901,6 +901,22 @@ export const MUTANTS: readonly Mutant[] = [
     replacement: 'if False:',
     tests: ['process/python-executor'],
     pattern: /plain loop/,
+  },
+  {
+    name: 'directory-of-a-call-is-never-changed',
+    file: 'job/store/call-files.ts',
+    text: "stored) ? 'same' : 'changed'",
+    replacement: "stored) ? 'same' : 'absent'",
+    tests: ['process/python-executor'],
+    pattern: /unchanged in an archive/,
+  },
+  {
+    name: 'unobserved-library-is-not-named',
+    file: 'python/flockstep/_used_files.py',
+    text: 'if not FileWatch.has_declarations and',
+    replacement: 'if FileWatch.has_declarations and',
+    tests: ['process/python-executor'],
+    pattern: /named once/,
   },
   {
     name: 'calls-share-one-array',

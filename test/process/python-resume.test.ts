@@ -17,8 +17,12 @@ def double(number):
     with open(f"in/{number % 50}") as file:
         return int(file.read()) * number
 
+def talk():
+    print("x" * 200_000)
+
 def check(pool, function, argument, text):
     assert text in repr(pool.submit(function, argument).exception())
+    pool.submit(talk).result()
 
 def current():
     return len(subprocess.check_output(["flockstep", "results", "--current", "--columns", "input"]).split())
@@ -91,7 +95,10 @@ test(
   async (t) => {
     const { run, python, observe, opens, current, call, lines } = scriptIn(t);
     const failing = `'check(pool, int, "x", "ValueError")'`;
-    run(python(`{} 'range(${CALLS})' ${failing}`));
+    run(`${WATCHED} ${python(`{} 'range(${CALLS})' ${failing}`)}`);
+    const isOfCall = (path: string): boolean =>
+      /\/(results|failures|files)\/.|\/in\/\d+$/.test(path);
+    assert.deepEqual(opens('blocking').filter(isOfCall), []);
 
     run(`printf '#!/bin/sh\\necho >>ran; exit 1' >bin/mkfifo; chmod +x bin/mkfifo`);
     const unchanged = observe(
@@ -100,7 +107,6 @@ test(
     assert.deepEqual(lines('ran'), [], 'no worker host has started');
     assert.equal(unchanged.keys.size, 1, 'only the failed call is named');
     assertReadOnce(unchanged.old, opens('\\w+'));
-    const isOfCall = (path: string): boolean => /\/results\/.|\/in\/\d+$/.test(path);
     assert.deepEqual(opens('blocking').filter(isOfCall), []);
     assert.ok(new Set(opens('pooled').filter(isOfCall)).size > 50);
     assert.deepEqual(await current(), range(0, CALLS));
@@ -113,7 +119,7 @@ test(
 
     // The request is stored before the script ends, and also when it is killed at once.
     const wait = `while current() != ${CALLS}: time.sleep(1)`;
-    assert.equal(observe(python(`{} 'range(${CALLS})' '${wait}'`)).keys.size, 3 + 1 + 2);
+    assert.equal(observe(python(`{} 'range(${CALLS})' '${wait}'`)).keys.size, 3 + 2 + 2);
     const kill = 'list(results); os.kill(os.getpid(), signal.SIGKILL)';
     run(`${python(`{} 'range(1, ${CALLS})' '${kill}'`)} | cat`);
     assert.deepEqual(await current(), range(1, CALLS));

@@ -46,7 +46,7 @@ interface Change {
 }
 
 /** The choice for a call that names a file and has ended once. */
-const chooseAfter = (context: TestContext, status: EndedItem['status'], change: Change) => {
+const chooseAfter = async (context: TestContext, status: EndedItem['status'], change: Change) => {
   const output = temporaryDirectory(context);
   const input = join(output, 'input');
   writeFileSync(input, 'first');
@@ -73,6 +73,7 @@ const chooseAfter = (context: TestContext, status: EndedItem['status'], change: 
   const outcomes = new Outcomes(output, new CallFiles(output, () => []), records);
   const ended = {
     kind: 'ended',
+    epoch: record.epoch,
     item: FIRST,
     token: TOKEN,
     status,
@@ -85,7 +86,9 @@ const chooseAfter = (context: TestContext, status: EndedItem['status'], change: 
     read: (...stored) => outcomes.ofStored(...stored),
   });
   history.note(ended);
-  const { kept, outcome, ...choice } = history.choose({ ...CALL, ...change.call });
+  const call = { ...CALL, ...change.call };
+  await outcomes.readStored([history.likelyEnding(call) ?? []].flat());
+  const { kept, outcome, ...choice } = history.choose(call);
   if (kept === undefined) return choice;
   const doubt = outcome?.loss === undefined ? outcome?.doubt : 'loss';
   return { item: choice.item, kept: kept.item, ...(doubt && { doubt }) };
@@ -120,43 +123,43 @@ const REASONS_TO_RERUN: Record<string, Change> = {
   },
 };
 
-test('an unchanged call keeps its failure or its result', (t) => {
-  assert.deepEqual(chooseAfter(t, 'failed', {}), { ...KEPT, doubt: 'failure' });
+test('an unchanged call keeps its failure or its result', async (t) => {
+  assert.deepEqual(await chooseAfter(t, 'failed', {}), { ...KEPT, doubt: 'failure' });
   for (const flags of [{}, { rerun: 'changed' }, { rerun: 'failed' }] as const)
-    assert.deepEqual(chooseAfter(t, 'done', { flags }), KEPT);
+    assert.deepEqual(await chooseAfter(t, 'done', { flags }), KEPT);
 });
 
 for (const [reason, change] of Object.entries(REASONS_TO_RETRY))
-  test(`a failed call runs again if ${reason}`, (t) => {
-    assert.deepEqual(chooseAfter(t, 'failed', change), { item: FIRST, failedToken: TOKEN });
+  test(`a failed call runs again if ${reason}`, async (t) => {
+    assert.deepEqual(await chooseAfter(t, 'failed', change), { item: FIRST, failedToken: TOKEN });
   });
 
 for (const [reason, change] of Object.entries(REASONS_TO_RERUN))
-  test(`a successful call runs again if ${reason}`, (t) => {
-    assert.deepEqual(chooseAfter(t, 'done', change), { item: SECOND });
+  test(`a successful call runs again if ${reason}`, async (t) => {
+    assert.deepEqual(await chooseAfter(t, 'done', change), { item: SECOND });
   });
 
 for (const [reason, change] of Object.entries(CHANGES))
-  test(`a successful call needs --rerun changed to run again if ${reason}`, (t) => {
+  test(`a successful call needs --rerun changed to run again if ${reason}`, async (t) => {
     const flags = { rerun: 'changed' } as const;
-    assert.deepEqual(chooseAfter(t, 'done', change), { ...KEPT, doubt: change.doubt });
-    assert.deepEqual(chooseAfter(t, 'done', { ...change, flags }), { item: SECOND });
+    assert.deepEqual(await chooseAfter(t, 'done', change), { ...KEPT, doubt: change.doubt });
+    assert.deepEqual(await chooseAfter(t, 'done', { ...change, flags }), { item: SECOND });
   });
 
-test('edited code runs after a failure, and after a success only with --rerun changed', (t) => {
+test('edited code runs after a failure, and after a success only with --rerun changed', async (t) => {
   const call = { version: OTHER_VERSION };
-  assert.deepEqual(chooseAfter(t, 'failed', { call }), {
+  assert.deepEqual(await chooseAfter(t, 'failed', { call }), {
     item: callKeyOf(CALL.identity, OTHER_VERSION, 0),
   });
-  assert.deepEqual(chooseAfter(t, 'done', { call }), { ...KEPT, doubt: 'code' });
-  assert.deepEqual(chooseAfter(t, 'done', { call, flags: { rerun: 'changed' } }), {
+  assert.deepEqual(await chooseAfter(t, 'done', { call }), { ...KEPT, doubt: 'code' });
+  assert.deepEqual(await chooseAfter(t, 'done', { call, flags: { rerun: 'changed' } }), {
     item: callKeyOf(CALL.identity, OTHER_VERSION, 1),
   });
 });
 
-test('a call never gets the outcome of another', (t) => {
+test('a call never gets the outcome of another', async (t) => {
   const identity = 'b'.repeat(32);
-  assert.deepEqual(chooseAfter(t, 'done', { call: { identity } }), {
+  assert.deepEqual(await chooseAfter(t, 'done', { call: { identity } }), {
     item: callKeyOf(identity, CALL.version, 0),
   });
 });

@@ -1,7 +1,7 @@
 /** Finds and checks the pickles of Python calls, for `verify` and `--export`. */
 import { basename, join } from 'node:path';
 import { freshStatus } from '../../fs/file-stamp.ts';
-import { lastLinesOf } from '../../fs/tail.ts';
+import { lastLinesOf, readLastLines } from '../../fs/tail.ts';
 import type { Finding } from '../../ledger/rules/invariants.ts';
 import type { ItemState } from '../../records/items/item.ts';
 import {
@@ -32,13 +32,28 @@ export const outcomeFieldsOf = (record: Result | null, output: string): OutcomeF
   return outcomeFieldsIn(lines.at(-1) ?? '');
 };
 
+/** Like `outcomeFieldsOf`, but blocks only on a quick medium. */
+export const readOutcomeFields = async (
+  record: Result,
+  output: string,
+): Promise<OutcomeFields | null> => {
+  const { file } = record.stdout;
+  if (!file || callOf(record) === null) return outcomeFieldsOf(record, output);
+  const path = join(output, outputLayout.file(file.sha256));
+  return outcomeFieldsIn((await readLastLines(path, file.bytes, OUTCOME_BYTES_MAX))?.at(-1) ?? '');
+};
+
 /** Undefined unless the record is that of a call that has raised, or whose result JSON cannot hold. */
 const packedResultOf = (record: Result | null, output: string): string | undefined =>
   outcomeFieldsOf(record, output)?.pickle;
 
 /** The files in `python/` that hold the value of a call, or its exception. */
-export const resultPicklesOf = (record: Result, output: string): string[] => {
-  const name = pickleNameIn(packedResultOf(record, output));
+export const resultPicklesOf = (
+  record: Result,
+  output: string,
+  fields = outcomeFieldsOf(record, output),
+): string[] => {
+  const name = pickleNameIn(fields?.pickle);
   return name === undefined ? [] : [name];
 };
 

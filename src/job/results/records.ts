@@ -104,26 +104,41 @@ export class ResultRecords {
   }
 
   /** Makes the index of the tables without blocking. After an error, the next search of them reports it. */
-  async indexTables(): Promise<void> {
-    await this.#tables.done.updateWith(this.#reader).catch(orNull);
+  async indexTables(status: Status = 'done'): Promise<void> {
+    await this.#tables[status].updateWith(this.#reader).catch(orNull);
   }
 
   /**
-   * The published records of done items, read several at a time and without blocking. Null for one
+   * The published records of ended items, read several at a time and without blocking. Null for one
    * that is elsewhere or cannot be read: `ofFinished` finds it, or throws the error.
    */
-  async readFinished(attempts: readonly Attempt[]): Promise<(Result | null)[]> {
+  async readFinished(
+    attempts: readonly Attempt[],
+    status: Status = 'done',
+  ): Promise<(Result | null)[]> {
     if (attempts.length === 0) return [];
-    await this.indexTables();
-    return Promise.all(attempts.map((attempt) => this.#readPublished(attempt).catch(orNull)));
+    await this.indexTables(status);
+    return Promise.all(
+      attempts.map((attempt) => this.#readPublished(attempt, status).catch(orNull)),
+    );
   }
 
-  async #readPublished(attempt: Attempt): Promise<Result | null> {
-    for (const line of this.linesOf(attempt, 'done')) {
+  /** The record of a committing item from its stage, without blocking. Null once it has moved on. */
+  async readStaged(attempt: Attempt): Promise<Result | null> {
+    const sealed = new StageLayout(attempt.epoch).sealed(attempt.item, attempt.token);
+    return this.#readFile(attempt, sealed).catch(orNull);
+  }
+
+  async #readPublished(attempt: Attempt, status: Status): Promise<Result | null> {
+    for (const line of this.linesOf(attempt, status)) {
       const record = resultIn(await this.#reader.line(line));
       if (record?.item === attempt.item) return record;
     }
-    const path = this.#output.hostPath(fileOf(attempt, 'done'));
+    return this.#readFile(attempt, fileOf(attempt, status));
+  }
+
+  async #readFile(attempt: Attempt, file: string): Promise<Result | null> {
+    const path = this.#output.hostPath(file);
     const record = resultIn(await withOpenFile(() => readWholeFile(path, RESULT_BYTES_MAX)));
     return isOf(attempt, record) ? record : null;
   }

@@ -16,6 +16,7 @@ import { isFlockstepError } from '../../records/errors.ts';
 import { layout } from '../../records/layout.ts';
 import { SNAPSHOT_BYTES_MAX } from '../../records/limits.ts';
 import { linesOfTable, type Result } from '../../records/result.ts';
+import { readOutcomeFields } from '../results/pickles.ts';
 import { contentsOf } from './contents.ts';
 import { cutLimitOf } from './cut-output.ts';
 import { attemptKey, shortKey } from './short-keys.ts';
@@ -68,7 +69,7 @@ export class ContentIndex {
   }
 
   async note(record: Result, output: string): Promise<void> {
-    const paths = contentsOf(record, output).map(
+    const paths = contentsOf(record, output, await readOutcomeFields(record, output)).map(
       ({ path }) => `${dirname(path)}/${shortKey(basename(path))}`,
     );
     const cutLimit = cutLimitOf(record);

@@ -1,5 +1,5 @@
 /** The stored files that belong to a result. */
-import { PYTHON_FOLDER } from '../../records/items/python-call.ts';
+import { PYTHON_FOLDER, type OutcomeFields } from '../../records/items/python-call.ts';
 import { outputLayout } from '../../records/output-layout.ts';
 import type { Result } from '../../records/result.ts';
 import { resultPicklesOf } from '../results/pickles.ts';
@@ -13,7 +13,12 @@ export interface StoredContent extends Partial<Result['files'][number]> {
 
 const STREAMS = { stdout: 'its standard output', stderr: 'its standard error' } as const;
 
-export const contentsOf = (record: Result, output: string): StoredContent[] => [
+/** `fields` are those of a call's last line, if the caller has read it. */
+export const contentsOf = (
+  record: Result,
+  output: string,
+  fields?: OutcomeFields | null,
+): StoredContent[] => [
   ...record.files.map((file) => ({
     ...file,
     path: outputLayout.file(file.sha256),
@@ -23,7 +28,7 @@ export const contentsOf = (record: Result, output: string): StoredContent[] => [
     const { file } = record[stream];
     return file ? [{ ...file, path: outputLayout.file(file.sha256), label: STREAMS[stream] }] : [];
   }),
-  ...resultPicklesOf(record, output).map((name) => ({
+  ...resultPicklesOf(record, output, fields).map((name) => ({
     path: `${PYTHON_FOLDER}/${name}`,
     label: 'the file of its value',
   })),

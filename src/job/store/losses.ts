@@ -6,6 +6,7 @@
 import { basename, dirname, resolve } from 'node:path';
 import { RealDirectory } from '../../fs/directory.ts';
 import type { Loss } from '../../ports/store.ts';
+import type { OutcomeFields } from '../../records/items/python-call.ts';
 import { DAMAGED_ENDING } from '../../records/output-layout.ts';
 import type { Result } from '../../records/result.ts';
 import { contentsOf } from './contents.ts';
@@ -35,10 +36,10 @@ export class Losses {
   }
 
   /** `record` is null if it could not be read. Returns null if nothing is missing. */
-  ofRecord(record: Result | null): Loss | null {
+  ofRecord(record: Result | null, fields?: OutcomeFields | null): Loss | null {
     if (record === null) return LOST_RECORD;
     // A file may have been stored since its directory was listed.
-    const missing = contentsOf(record, this.output.root).find(
+    const missing = contentsOf(record, this.output.root, fields).find(
       ({ path }) => !this.isListed(path) && !this.exists(path),
     );
     if (missing === undefined) return null;

@@ -44,6 +44,16 @@ export interface NewItem extends ItemInput {
   readonly isFinished?: true;
 }
 
+/** The ledger needs no values to select a done item, and a list of items is half as long without them. */
+export const finishedItemOf = (item: string, name: string | null = null): NewItem => ({
+  item,
+  name,
+  bytes: 0,
+  parent: null,
+  adopted: false,
+  isFinished: true,
+});
+
 export const contentOf = ({ item, content }: Pick<Lease, 'item' | 'content'>): string =>
   content ?? item;
 

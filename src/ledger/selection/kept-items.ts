@@ -5,7 +5,7 @@
  */
 import { NamedItems, type KeptShare } from '../rules/kept.ts';
 import { shardOf, type ShardState } from '../rules/ledger.ts';
-import type { NewItem, Outcome, Request } from '../rules/requests.ts';
+import { finishedItemOf, type NewItem, type Outcome, type Request } from '../rules/requests.ts';
 
 interface KeptLedger {
   readonly stateOf: (shard: number) => ShardState;
@@ -16,15 +16,6 @@ interface KeptLedger {
 
 /** The items of one request that selects them one by one. */
 const SELECTED_AT_ONCE = 1024;
-
-const byKey = (item: string): NewItem => ({
-  item,
-  name: null,
-  bytes: 0,
-  parent: null,
-  adopted: false,
-  isFinished: true,
-});
 
 export class KeptItems {
   private readonly ledger: KeptLedger;
@@ -60,7 +51,7 @@ export class KeptItems {
     await submit(shard, { kind: 'keep', named, share });
     const items: NewItem[] = [];
     for (const item of named.unselected(stateOf(shard).items, selection()))
-      if (items.push(byKey(item)) === SELECTED_AT_ONCE)
+      if (items.push(finishedItemOf(item)) === SELECTED_AT_ONCE)
         await submit(shard, { kind: 'add', items: items.splice(0) });
     if (items.length > 0) await submit(shard, { kind: 'add', items });
   }

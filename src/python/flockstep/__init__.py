@@ -4,12 +4,14 @@
         for result in pool.map(simulate, parameters):
             ...
 
-`open` reads any job, and `Master` lets a program take the items of a job itself.
+`reads` names a file that a call opens through a C library. `open` reads any job, and `Master` lets
+a program take the items of a job itself.
 """
 from ._errors import BrokenExecutor, CallFailed, ResumeWarning
 from ._executor import Executor
 from ._job import Job, open
 from ._master import Communicator, FlockstepError, Group, Item, Journal, Marked, Message
+from ._reads import reads
 from ._runtime_command import Master
 
 __all__ = [
@@ -27,4 +29,5 @@ __all__ = [
     "Message",
     "ResumeWarning",
     "open",
+    "reads",
 ]

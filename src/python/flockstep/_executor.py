@@ -20,6 +20,7 @@ from typing import Any, Literal, TypeVar
 from . import _outcome
 from ._calls import Calls
 from ._connection import Connection
+from ._directories import ENTRIES_MAX
 from ._errors import BrokenExecutor, CallFailed, RemoteTraceback, ResumeWarning
 from ._file_watch import FILES_MAX
 from ._functions import Functions
@@ -43,6 +44,14 @@ DOUBTS = {
     "failure": 'calls of {} have failed in an earlier run; rerun="failed" runs them again',
 }
 CAUSES = {"sharing": "the sharing of objects in the arguments", "argv": "the command line"}
+CAUTIONS = {
+    "library": "a call has loaded {}, whose files are not observed; name each with "
+    "flockstep.reads(path) in the call, or a change of it goes unnoticed",
+    "large": f"the directory {{}} has more than {ENTRIES_MAX} names, so it is not compared; "
+    "name the files that a call needs with flockstep.reads(path)",
+    "changed": "files in {} have changed while a call ran, and count as output; if you have edited "
+    'one, give rerun="all", and name the inputs of a call with flockstep.reads(path)',
+}
 DEFAULT_OUTPUT = "flockstep-out"
 
 
@@ -339,6 +348,9 @@ class Executor(concurrent.futures.Executor):
                 f"a call of {function} uses more files than are watched (at most {FILES_MAX}); "
                 'after a change of the others, give rerun="all"'
             )
+        for kind, name in outcome.get("cautions", ()):
+            if kind in CAUTIONS and (kind != "changed" or "isNew" in ended):
+                self._notices.say(CAUTIONS[kind].format(name), once_for=kind)
         if (doubt := ended.get("doubt")) is None:
             return
         if doubt == "code":

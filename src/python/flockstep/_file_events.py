@@ -12,7 +12,10 @@ import sys
 import urllib.parse
 from collections.abc import Iterable
 from os.path import lexists  # The original, which raises no event.
-from typing import Any, Literal
+from typing import Any
+
+from ._file_stamp import Role
+from ._reads import READS_EVENT
 
 # Most texts name no file. One with an extension may be meant to.
 FILE_LIKE = re.compile(r"[^\s:]+\.[A-Za-z]\w{0,7}")
@@ -21,11 +24,9 @@ EVENTS = frozenset(
         "open", "import", "os.listdir", "os.scandir", "os.rename", "os.link", "os.symlink",
         "os.system", "subprocess.Popen", "sqlite3.connect", "ctypes.dlopen", "glob.glob",
         "pathlib.Path.glob", "pathlib.Path.rglob", "os.chdir", "flockstep.examine",
-        "flockstep.readlink",
+        "flockstep.readlink", READS_EVENT,
     }
 )
-
-Role = Literal["read", "module", "named", "written", "appended", "listed", "link"]
 
 
 def may_be_path(text: str) -> bool:

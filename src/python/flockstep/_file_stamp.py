@@ -2,15 +2,35 @@
 from __future__ import annotations
 
 import contextlib
+import functools
 import os
 import stat
-from typing import Any
+from typing import Any, Literal, NamedTuple
 
 ABSENT = "absent"
+
+Role = Literal[
+    "read", "module", "named", "written", "appended", "listed", "link", "directory", "filled"
+]
+
+
+class UsedFile(NamedTuple):
+    role: Role
+    stamp: str
+    is_relative: bool
 
 
 class OwnPath(str):
     """Marks the paths that this module opens, so that an audit hook can ignore them."""
+
+
+@functools.lru_cache(maxsize=4096)
+def renew_directory(path: str) -> None:
+    """Makes an NFS client notice replaced names on the way, as fs/name-cache.ts does."""
+    if os.path.dirname(path) != path:
+        renew_directory(os.path.dirname(path))
+    with contextlib.suppress(OSError):
+        os.close(os.open(OwnPath(path), os.O_RDONLY | os.O_DIRECTORY))
 
 
 def fresh_status(path: Any) -> os.stat_result:
@@ -28,7 +48,11 @@ def fresh_status(path: Any) -> os.stat_result:
         fresh_status(parent)
         cached = os.stat(name)
     # NFS, SMB and FUSE mounts have anonymous devices, whose major number is 0.
-    if os.major(cached.st_dev) != 0 or not is_safe_to_open(name, cached):
+    if os.major(cached.st_dev) != 0:
+        return cached
+    renew_directory(os.path.dirname(os.path.abspath(name)))
+    renew_directory(os.path.dirname(os.path.realpath(name)))
+    if not is_safe_to_open(name, cached):
         return cached
     try:
         descriptor = os.open(OwnPath(name), os.O_RDONLY | os.O_NONBLOCK)

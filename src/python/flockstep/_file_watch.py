@@ -2,6 +2,7 @@
 
 C libraries and other processes open files unseen. So a path that is an argument of the call, or a
 word of a command that it starts, is watched too: as an output if it changes during the call.
+`flockstep.reads` names any other.
 """
 from __future__ import annotations
 
@@ -12,25 +13,24 @@ import os
 import sys
 import threading
 from collections.abc import Iterable
-from typing import Any, ClassVar, NamedTuple
+from typing import Any, ClassVar
 
 from ._caches import Caches
-from ._file_events import EVENTS, Role, add_missing_events, files_in_event, links_in, may_be_path
-from ._file_stamp import ABSENT, OwnPath, fresh_status, is_made_after, is_safe_to_open, stamp_of
+from ._directories import DIRECTORY_ENDING, Directories
+from ._file_events import EVENTS, add_missing_events, files_in_event, links_in, may_be_path
+from ._file_stamp import (
+    ABSENT, OwnPath, Role, UsedFile, fresh_status, is_made_after, is_safe_to_open, stamp_of,
+)
+from ._reads import READS_EVENT
 from ._store import Store, name_of
 from ._user_code import calling_frames, imports_library, is_library
 
 FILES_MAX = 500
+PATH_CHARACTERS_MAX = 4096
 SYSTEM_FOLDERS = ("/bin/", "/dev/", "/etc/", "/lib/", "/lib64/", "/proc/", "/sys/", "/usr/")
 # These search for packages or write logs.
 INCIDENTAL_MODULES = frozenset({"importlib.metadata", "logging", "pkgutil"})
 IMPORT_SYSTEM = "<frozen importlib._bootstrap_external>"
-
-
-class UsedFile(NamedTuple):
-    role: Role
-    stamp: str
-    is_relative: bool
 
 
 def bound_arguments(function: object) -> list[object]:
@@ -82,11 +82,14 @@ class FileWatch:
     """Observes while it is entered."""
 
     active: ClassVar[FileWatch | None] = None
+    # Whether any code of this process has called `flockstep.reads`.
+    has_declarations: ClassVar[bool] = False
     # Set while a thread is in the hook, whose own operations raise events too.
     _thread = threading.local()
 
     def __init__(self, store: Store, function: object = None) -> None:
         self.caches = Caches(function)
+        self.directories = Directories(store)
         self.is_incomplete = False
         self._store = store
         self._files: dict[str, UsedFile] = {}
@@ -101,19 +104,35 @@ class FileWatch:
 
     def note_arguments(self, values: Iterable[object]) -> None:
         for value in values:
-            if isinstance(value, os.PathLike) or (isinstance(value, str) and may_be_path(value)):
+            if isinstance(value, (os.PathLike, str)):
                 self._thread.is_busy = True
                 try:
                     with contextlib.suppress(OSError, ValueError):
-                        self._add(os.fsdecode(value), "named")
+                        self._add_argument(os.fsdecode(value), isinstance(value, os.PathLike))
                 finally:
                     self._thread.is_busy = False
+
+    def _add_argument(self, name: str, is_path: bool) -> None:
+        if is_path or may_be_path(name):
+            self._add(name, "named")
+        if 0 < len(name) < PATH_CHARACTERS_MAX and not self._is_foreign(absolute_path(name)):
+            self.directories.add(absolute_path(name), name, is_declared=False)
+
+    def _declare(self, name: str) -> None:
+        FileWatch.has_declarations = True
+        path = absolute_path(name)
+        self._add(name, "read")
+        self.directories.add(path, name, is_declared=True)
+        for key in (path, path + DIRECTORY_ENDING):
+            self.caches.note_read(key, calling_frames())
 
     def note_event(self, event: str, args: tuple[Any, ...]) -> None:
         if getattr(self._thread, "is_busy", False) or isinstance(args[0], (int, OwnPath)):
             return
         self._thread.is_busy = True
         try:
+            if event == READS_EVENT:
+                return self._declare(os.fsdecode(args[0]))
             for name, role in files_in_event(event, args):
                 self._observe(os.fsdecode(name), role)
         except Exception:
@@ -207,7 +226,8 @@ class FileWatch:
         """By absolute path: inputs as the call found them, and outputs as it has left them."""
         used = {}
         changed_folders = set()
-        for path, file in list(self._files.items()):
+        files = list(self._files.items())
+        for path, file in files:
             if file.role == "link":
                 if self._is_input_link(path.removesuffix("/"), file.stamp):
                     used[path] = file
@@ -222,6 +242,8 @@ class FileWatch:
                     used[path] = UsedFile("written", now, file.is_relative)
             elif now != ABSENT or file.stamp == ABSENT:
                 used[path] = file
+        written = [path for path, it in files if it.role in ("written", "appended")]
+        used.update(self.directories.used(written))
         return {path: file for path, file in used.items() if path not in changed_folders}
 
     def _is_lasting_output(self, path: str) -> bool:

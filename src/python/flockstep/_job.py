@@ -17,7 +17,8 @@ from ._stored_values import StoredValues
 # The columns that only an executor reads.
 INTERNAL = (
     "python-function", "python-arguments", "pickle", "files", "edited", "shared", "initializer",
-    "written", "listed", "links", "project", "unwatched", "argv",
+    "written", "listed", "links", "project", "unwatched", "argv", "directories", "filled",
+    "cautions",
 )
 
 

@@ -13,7 +13,7 @@ import pickle
 import sys
 import types
 from collections.abc import Callable, Iterable, Iterator
-from typing import Any, Optional
+from typing import Any, ClassVar, Optional
 
 from ._command_line import WatchedArgv
 from ._file_watch import FileWatch, bound_arguments
@@ -40,6 +40,9 @@ class InitializerFailed(Exception):
 
 
 class Loaded:
+    # The name of the record whose definitions `__main__` has.
+    active_record: ClassVar[str | None] = None
+
     def __init__(self, store: Store, name: str, record: dict[str, Any]) -> None:
         self.is_edited = False
         self.calls_per_worker: int | None = record.get("calls_per_worker")
@@ -82,6 +85,7 @@ class Loaded:
 
     def activate(self) -> None:
         sys.modules["__main__"] = self.main
+        Loaded.active_record = self.reach.record
         for variable in self._suspended:
             self.assign(*variable)
         for place, value in self._assigned.items():

@@ -27,9 +27,9 @@ class Notices:
         self._causes: dict[str, None] = {}
         self._timer: threading.Timer | None = None
 
-    def say(self, text: str) -> None:
-        if text not in self._said:
-            self._said.add(text)
+    def say(self, text: str, once_for: str = "") -> None:
+        if (key := once_for or text) not in self._said:
+            self._said.add(key)
             print_notice(text)
 
     def count_outdated(self, causes: list[str]) -> None:

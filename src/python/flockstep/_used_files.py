@@ -7,8 +7,10 @@ import json
 import os
 from typing import NamedTuple
 
-from ._file_stamp import ABSENT, fresh_status, is_safe_to_open, stamp_of
-from ._file_watch import FILES_MAX, FileWatch, UsedFile
+from ._directories import DIRECTORY_ENDING
+from ._file_stamp import ABSENT, UsedFile, fresh_status, is_safe_to_open, stamp_of
+from ._file_watch import FILES_MAX, FileWatch
+from ._reads import unobserved_libraries
 from ._store import name_of
 from ._user_code import IMPORTING
 
@@ -16,7 +18,10 @@ from ._user_code import IMPORTING
 ROWS_BYTES_MAX = 128 * 1024
 DIGESTED_BYTES_MAX = 64 * 1024 * 1024
 INITIALIZER = "the initializer"
-FIELD_OF_ROLE = {"written": "written", "listed": "listed", "link": "links"}
+FIELD_OF_ROLE = {
+    "written": "written", "listed": "listed", "link": "links", "directory": "directories",
+    "filled": "filled",
+}
 
 
 class Reach(NamedTuple):
@@ -45,6 +50,7 @@ class UsedFiles:
         # By path, with the records, modules and variables through which a call reaches the content.
         self._held: dict[str, tuple[UsedFile, set[str]]] = {}
         self._is_incomplete = False
+        self._cautions: dict[str, str] = {}
 
     def hold_all(self, watch: FileWatch, holder: str) -> None:
         """Takes the files that were read to load a record, or by the initializer."""
@@ -52,9 +58,10 @@ class UsedFiles:
         self._is_incomplete |= watch.is_incomplete
         for path, file in watch.used_files().items():
             self._hold(path, file, {holder, *keepers.get(path, ())})
+        self._cautions.update(watch.directories.cautions)
 
     def _hold(self, path: str, file: UsedFile, holders: set[str]) -> None:
-        if file.role == "written":
+        if file.role in ("written", "filled"):
             return
         if path in self._held or file.role == "module" or len(self._held) < 2 * FILES_MAX:
             self._held[path] = (file, holders.union(self._held.get(path, (file, ()))[1]))
@@ -85,16 +92,19 @@ class UsedFiles:
         fields = self._fields_of(files)
         if watch.is_incomplete or self._is_incomplete:
             fields["unwatched"] = True
-        return fields
+        cautions = {**self._cautions, **watch.directories.cautions}
+        if not FileWatch.has_declarations and (libraries := unobserved_libraries()):
+            cautions["library"] = " and ".join(libraries)
+        return {**fields, "cautions": list(cautions.items())} if cautions else fields
 
     def _fields_of(self, files: dict[str, UsedFile]) -> dict[str, object]:
         rows: dict[str, list[object]] = {}
         more: dict[str, object] = {}
         row_bytes = digested_bytes = 0
         for count, (path, (role, stamp, is_relative)) in enumerate(files.items()):
-            path = path.removesuffix("/") if role == "link" else path
+            path = path.removesuffix("/" if role == "link" else DIRECTORY_ENDING)
             row = [path, stamp, os.path.relpath(path, self._project) if is_relative else None]
-            if role not in ("listed", "link") and stamp != ABSENT:
+            if role in ("read", "module", "named", "written") and stamp != ABSENT:
                 size = int(stamp.split()[0])
                 if digested_bytes + size <= DIGESTED_BYTES_MAX:
                     digested_bytes += size

@@ -20,7 +20,7 @@ import urllib.parse
 from collections.abc import Iterator
 from typing import Any
 
-if __name__ == "__main__":
+if __name__ in ("__main__", "__mp_main__"):
     # The folder above the package stays out of the path, where it could hide Python's own modules.
     FOLDER = os.path.dirname(os.path.realpath(__file__))
     sys.path[:] = [each for each in sys.path if each != FOLDER]
@@ -35,6 +35,7 @@ from flockstep._connection import AUTHKEY
 from flockstep._file_watch import FileWatch, bound_arguments
 from flockstep._fingerprint import sharing_in
 from flockstep._loading import InitializerFailed, Loader, Outdated
+from flockstep._spawning import pass_on_definitions
 from flockstep._starts import Starts
 from flockstep._store import Store
 
@@ -59,6 +60,7 @@ def processor_seconds() -> float:
 
 class Worker:
     def __init__(self, output: str, is_resident: bool) -> None:
+        pass_on_definitions(output)
         self.store = Store(output)
         self.starts = Starts(self.store)
         self.loader = Loader(self.store, self.untimed)

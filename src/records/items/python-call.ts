@@ -66,6 +66,10 @@ export interface OutcomeFields {
   readonly listed?: readonly UsedFile[];
   /** The symbolic links that the call has resolved. The stamp is a digest of the link's text. */
   readonly links?: readonly UsedFile[];
+  /** Directories that are arguments or declared. The stamp has digests of what is below them. */
+  readonly directories?: readonly UsedFile[];
+  /** Those that have changed during the call, as it left them. "absent" if they were empty before. */
+  readonly filled?: readonly UsedFile[];
   /** The folder that held the output directory, if an absolute path lies in it. */
   readonly project?: string;
   /** A digest of the script's options, if the user's code has read them in the worker. */

@@ -49,8 +49,18 @@ MAIN = """
         return Point((point.scaled(), model, cache["key"], Point.unit, kind))
 
     def nested():
-        with multiprocessing.get_context("fork").Pool(1) as pool:
-            return pool.map(fib, [10])
+        for method in ("fork", "spawn", "forkserver"):
+            with multiprocessing.get_context(method).Pool(1, choose, [method]) as pool:
+                assert pool.apply_async(chosen, [Point(2)]).get(200) == Point((method, 2))
+                numbers = pool.map(fib, [10])
+        return numbers
+
+    def choose(method):
+        global model
+        model = method
+
+    def chosen(point):
+        return Point((model, point.scaled()))
 
     # As a notebook defines a function.
     cell = "def fail(): raise Odd(1, 2)"

@@ -5,12 +5,15 @@ import itertools
 import multiprocessing
 import os
 import pathlib
+import shutil
+import subprocess
 import sys
 import unittest
 
 import flockstep
+from flockstep._directories import ENTRIES_MAX
 from flockstep._file_watch import FILES_MAX
-from support import lines, python, write
+from support import lines, note, python, run, write
 
 ARRAYS = """
     import dataclasses, functools, flockstep, numpy as np
@@ -81,7 +84,61 @@ def read_all(names: list[str]) -> int:
     return len([lines(name) for name in names])
 
 
+def shell_in(folder: str, command: str) -> None:
+    note("ran")
+    subprocess.run(command, shell=True, cwd=folder, check=True)
+
+
+def load(library: str, *paths: str) -> None:
+    __import__(library)
+    for path in paths:
+        flockstep.reads(path)
+
+
 class Scientific(unittest.TestCase):
+    def test_a_library_and_a_directory_that_cannot_be_watched_are_named_once(self) -> None:
+        for folder in ("site-packages", "large", "case"):
+            os.mkdir(folder)
+        for name in ("site-packages/h5py.py", "case/input", *range(ENTRIES_MAX + 1)):
+            write(name if isinstance(name, str) else f"large/{name}", "")
+        sys.path.insert(0, os.path.abspath("site-packages"))
+        with contextlib.redirect_stderr(io.StringIO()) as said:
+            with flockstep.Executor(workers=1, max_tasks_per_child=1) as pool:
+                pool.submit(load, "h5py", "case/input").result()
+                self.assertEqual(said.getvalue(), "")
+                list(pool.map(load, ["h5py"] * 2))
+                list(pool.map(shell_in, ["large", "case"], ["true", "echo more >>in''put"]))
+        self.assertRegex(
+            said.getvalue(),
+            r"^.* h5py, .*flockstep\.reads.*\n.* large has more .*\n.* case have changed .*\n$",
+        )
+
+    def test_a_directory_is_unchanged_in_an_archive_and_by_what_others_add_to_output(self) -> None:
+        def runs(rerun: str = "changed") -> int:
+            write("ran", "")
+            with flockstep.Executor(workers=1, rerun=rerun) as pool:
+                pool.submit(shell_in, "data", "true").result()
+                pool.submit(shell_in, "plots", "touch plot$$").result()
+            note("plots/summary")
+            return len(lines("ran"))
+
+        for folder in ("first/data/deep", "first/plots", "second"):
+            os.makedirs(folder)
+        os.chdir("first")
+        write("data/deep/input", "1")
+        for name in (b"\xff", "\uff21".encode(), "\U0001f600".encode(), b".hidden"):
+            write(os.fsdecode(b"data/" + name), "")
+        os.symlink("absent", "data/dangling")
+        self.assertEqual([runs(), runs("all")], [2, 2])
+        run("sh", "-c", "tar c . | tar x -C ../second")
+        os.chdir("../second")
+        shutil.rmtree("../first")
+        write("data/.input.swp", "")
+        self.assertEqual(runs(), 0)
+        write("data/deep/input", "2")
+        self.assertIn("outdated", run("flockstep", "results", "--columns", "state").stdout)
+        self.assertEqual(runs(), 1)
+
     def test_a_large_array_is_stored_once_and_each_call_has_its_own(self) -> None:
         ran = python(ARRAYS, PYTHONPYCACHEPREFIX="", PYTHONDONTWRITEBYTECODE="1")
         self.assertRegex(ran.stderr, "^flockstep: .* a copy of the mapped array .*output.*\n$")
