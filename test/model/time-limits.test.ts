@@ -4,7 +4,7 @@ import { test } from 'node:test';
 import type { MasterOptions } from '../../src/master/options.ts';
 import { simulate } from '../../src/sim/index.ts';
 import { putInputs } from '../support/simulated.ts';
-import { outcomeOf, startMaster, startMasters } from './cluster.ts';
+import { outcomeOf, startMaster, startMasters, type Started } from './cluster.ts';
 
 const maxTime = { ms: 19_000, why: 'the test says so' };
 const PLAIN = { feedback: false, timeoutMs: 0 };
@@ -77,3 +77,51 @@ test('masters whose time ends together with their last items end the job', async
       for (const { exitCode, error } of last) assert.deepEqual([exitCode, error], [1, null]);
     });
 });
+
+/** Kills `count` masters in turn while they run one long item, and then lets a last one run. */
+const afterKills = (count: number, announce: (started: Started) => void) =>
+  simulate({ seed: 1 }, async (world) => {
+    putInputs(world, 1);
+    const attempts: number[] = [];
+    const start = (durationMs: number): Started =>
+      startMaster(world, {
+        client: 0,
+        options: { ...PLAIN, size: 1, maxAttempts: 1, maxInterruptions: 1 },
+        command: (_input, { environment }) => {
+          attempts.push(Number(environment['FLOCKSTEP_ATTEMPT']));
+          return { durationMs };
+        },
+      });
+    for (let kills = 0; kills < count; kills++) {
+      const started = start(3_600_000);
+      await world.sleep(15_000);
+      announce(started);
+      await world.sleep(1_000);
+      started.master.kill();
+    }
+    const { summary } = outcomeOf(await start(10).exit);
+    return { done: summary?.done, attempts };
+  });
+
+test('P-136: ten evictions cost an item no attempt, unlike deaths that nothing has announced', async () => {
+  const attempts = Array.from({ length: 11 }, (_, index) => index + 1);
+  assert.deepEqual(await afterKills(10, ({ leave }) => leave.abort()), { done: 1, attempts });
+  assert.deepEqual(await afterKills(3, () => {}), { done: 0, attempts: [1, 2, 3] });
+});
+
+test('P-136: a master that is killed while it leaves passes its item on as interrupted', () =>
+  simulate({ seed: 1, clients: 2 }, async (world) => {
+    putInputs(world, 2);
+    const [staying, leaving] = startMasters(world, 2, {
+      workers: 1,
+      command: () => ({ durationMs: 30_000 }),
+      options: PLAIN,
+    });
+    assert.ok(leaving && staying);
+    await world.sleep(15_000);
+    leaving.leave.abort();
+    await world.sleep(1_000);
+    leaving.master.kill();
+    assert.equal(outcomeOf(await staying.exit).summary?.done, 2);
+    assert.notEqual(world.files.truth('shared/requires.announced-stops'), null);
+  }));

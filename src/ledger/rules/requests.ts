@@ -149,6 +149,8 @@ export interface Writer {
    * revoke leases. Otherwise it can add and cancel items, until the shard enters a later view.
    */
   readonly outside?: true;
+  /** The holders of leases that the view drops, and that had been asked to stop. */
+  readonly stopped?: readonly string[];
 }
 
 /** The view of this writer's next transaction. */
@@ -254,12 +256,13 @@ export const prepare = (
     return { ok: false, view: state.view, evicted };
   const draft = new Draft(state, writer.incarnation);
   const entering = !isOutside && state.view < writer.view;
-  const { selection = 0 } = writer;
+  const { selection = 0, stopped = [] } = writer;
   const entry: OperationOf<'view'> = {
     kind: 'view',
     members: [...writer.members],
     lone: true,
     ...(selection === 0 ? {} : { selection }),
+    ...(stopped.length === 0 ? {} : { stopped: [...stopped] }),
   };
   if (entering) draft.enterView(entry);
   if (!isOutside && !draft.actor.members.has(writer.incarnation))

@@ -30,6 +30,7 @@ import type { LedgerContext, Submission } from '../types.ts';
 import { evictedError } from './errors.ts';
 import { acquireShardLock, releaseShardLock } from './lock.ts';
 import { ShardReader } from './reader.ts';
+import { stoppedHolders } from './stopped-holders.ts';
 import { SummaryWriter } from './summaries.ts';
 import { createTransaction } from './transaction-file.ts';
 
@@ -226,6 +227,12 @@ export class ShardLog {
     return lock;
   }
 
+  #withStopped(): Writer {
+    const writer = this.#writer;
+    if (writer.outside === true || this.state.view >= writer.view) return writer;
+    return { ...writer, stopped: stoppedHolders(this.#context.ports, this.state, writer.members) };
+  }
+
   async #writeOnce(): Promise<void> {
     const { shard } = this.state;
     const lock = this.#shouldLock() ? await this.#lock() : null;
@@ -239,7 +246,7 @@ export class ShardLog {
         const submissions = this.#writable;
         const prepared = prepare(
           this.state,
-          this.#writer,
+          this.#withStopped(),
           submissions.map((submission) => submission.request),
         );
         if (!prepared.ok) {
@@ -325,7 +332,11 @@ export class ShardLog {
     const { epoch, shard, number, last } = this.state;
     const { incarnation } = this.#writer;
     const view = viewOf(this.state, this.#writer);
-    const keeps = operations.some(({ kind }) => kind === 'keep');
+    const [first] = operations;
+    const requires = [
+      ...(first.kind === 'view' && first.stopped ? (['announced-stops'] as const) : []),
+      ...(operations.some(({ kind }) => kind === 'keep') ? (['kept-items'] as const) : []),
+    ];
     const body = {
       schema: TRANSACTION.schema as Transaction['schema'],
       epoch,
@@ -336,7 +347,7 @@ export class ShardLog {
       incarnation,
       nonce: this.#context.ports.random.hex(16),
       ...(this.#writer.outside === true && this.#writer.view > 0 ? { outside: true as const } : {}),
-      ...(keeps ? { requires: ['kept-items' as const] } : {}),
+      ...(requires.length > 0 ? { requires } : {}),
       operations,
     };
     const bytes = sealRecord(body);
@@ -346,9 +357,10 @@ export class ShardLog {
     const path = layout.transaction(epoch, this.state, number + 1);
     const contested = { number: number + 1, digest: '' };
     this.#contested = contested;
-    if (keeps) await this.#context.ports.directory.makeDirectory(capabilityMark('kept-items'));
     for (const mark of marksOfValues(operations.filter((each) => each.kind === 'add')))
       await this.#context.ports.directory.makeDirectory(mark);
+    for (const name of requires)
+      await this.#context.ports.directory.makeDirectory(capabilityMark(name));
     const outcome = await this.#createOnce(path, bytes, number);
     this.#context.counters.transactions++;
     const isPassed = (): boolean => contested.digest === '' && this.state.number > number;
