@@ -25,6 +25,7 @@ import {
 } from '../terminal/output.ts';
 import { parse, type Parsed } from '../options/parse.ts';
 import { commandNamed } from '../options/arguments.ts';
+import { workdirWarnings } from '../options/workdir-warnings.ts';
 import { unusedOptions } from '../options/unused.ts';
 import { placementOf } from '../site/launcher.ts';
 import { qualify } from './commands/qualify.ts';
@@ -126,7 +127,11 @@ const codeOf = async (words: readonly string[]): Promise<number> => {
     const { parsed } = result;
     if (NEEDS_LINUX.test(parsed.command.name)) requireLinux();
     if (process.pid === 1 && startsRun(parsed)) printWarning(NO_INIT);
-    const warnings = [...unusedOptions(parsed), ...placeholderWarnings(parsed)];
+    const warnings = [
+      ...unusedOptions(parsed),
+      ...placeholderWarnings(parsed),
+      ...workdirWarnings(parsed),
+    ];
     if (warnings.length > 0 && isFirstWithLine(parsed))
       for (const text of warnings) printWarning(text);
     if (readsFromOutside(parsed)) beginReadingLine();

@@ -327,6 +327,7 @@ class Host {
         stdout: worker.stdout,
         stderr: worker.stderr,
       },
+      searchPath: this.environment['PATH'],
       timeoutMs: message.timeoutMs,
       memoryBytes: message.memoryBytes,
       killGraceMs: this.configuration.killGraceMs,
