@@ -354,8 +354,8 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'keep-lacks-its-capability-mark',
     file: 'ledger/shard/shard.ts',
-    text: 'if (keeps) await',
-    replacement: 'if (!keeps) await',
+    text: 'for (const name of requires)',
+    replacement: 'for (const name of [])',
     tests: ['model/unchanged-runs'],
     pattern: /1 masters/,
   },
@@ -1413,6 +1413,14 @@ export const MUTANTS: readonly Mutant[] = [
     replacement: 'false',
     tests: ['process/mpi-commands'],
     pattern: /default binding/,
+  },
+  {
+    name: 'preemption-is-taken-for-a-warning',
+    file: 'terminal/stop-requests.ts',
+    text: '(await isPreempted())',
+    replacement: 'false',
+    tests: ['process/slurm-warning'],
+    pattern: /preemption/,
   },
   {
     name: 'evictions-count-as-losses',

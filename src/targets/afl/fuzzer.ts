@@ -3,6 +3,7 @@ import { mkdir, rm } from 'node:fs/promises';
 import { stripVTControlCharacters } from 'node:util';
 import { Child } from '../../process/child.ts';
 import { exactEnvironment } from '../../process/raw-bytes.ts';
+import { withoutLauncher } from '../../workers/launcher-variables.ts';
 import type { HybridContext } from '../../ports/hybrid.ts';
 import type { CoverageBuild } from '../../records/exploration/options.ts';
 import { timeText } from '../../words/error-text.ts';
@@ -88,7 +89,7 @@ const environmentOf = ({ isMain, scratch }: FuzzerSpec, harness: Harness): NodeJ
   AFL_SKIP_CPUFREQ: '1',
   // The batch system binds processes to processors, and afl-fuzz would find none of them free.
   ...(process.env['AFL_TRY_AFFINITY'] === undefined ? { AFL_NO_AFFINITY: '1' } : {}),
-  ...exactEnvironment(),
+  ...withoutLauncher(exactEnvironment()),
   ...sanitizersFor(harness),
   ...impliedVariables(harness),
   AFL_NO_UI: '1',

@@ -10,6 +10,7 @@ import { stripVTControlCharacters } from 'node:util';
 import { yieldIfDue } from '../../fs/listing.ts';
 import { Child, type ChildEnd } from '../../process/child.ts';
 import { exactEnvironment } from '../../process/raw-bytes.ts';
+import { withoutLauncher } from '../../workers/launcher-variables.ts';
 import type { MeasuredFile, Unmeasured } from '../../ports/children.ts';
 import { parseMap, type Finding, type Measurement } from '../../records/exploration/features.ts';
 import { KILLED, OUT_OF_MEMORY } from '../../records/exploration/memory.ts';
@@ -88,7 +89,9 @@ const failure = (error: unknown): Unmeasured => ({
 });
 
 const environmentWith = (mark: string): NodeJS.ProcessEnv => {
-  const inherited = Object.entries(exactEnvironment()).filter(([name]) => !WITHHELD.test(name));
+  const inherited = Object.entries(withoutLauncher(exactEnvironment())).filter(
+    ([name]) => !WITHHELD.test(name),
+  );
   const added = {
     ...sanitizerVariables(process.env, 'measure'),
     AFL_PRINT_FILENAMES: '1',

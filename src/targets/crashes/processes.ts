@@ -2,6 +2,7 @@
 import { randomBytes } from 'node:crypto';
 import { Child, type ChildOptions } from '../../process/child.ts';
 import { exactEnvironment } from '../../process/raw-bytes.ts';
+import { withoutLauncher } from '../../workers/launcher-variables.ts';
 import { killMarked, markedEnvironment } from '../../process/process-group.ts';
 import { Watchdog } from '../watchdog.ts';
 
@@ -19,7 +20,9 @@ export class Processes {
 
   /** `outerMark` lets the caller find the processes too. */
   constructor(outerMark?: string) {
-    const kept = Object.entries(exactEnvironment()).filter(([name]) => !WITHHELD.test(name));
+    const kept = Object.entries(withoutLauncher(exactEnvironment())).filter(
+      ([name]) => !WITHHELD.test(name),
+    );
     const own = markedEnvironment(Object.fromEntries(kept), this.#mark);
     this.#environment = outerMark === undefined ? own : markedEnvironment(own, outerMark);
   }
