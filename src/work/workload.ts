@@ -95,7 +95,7 @@ export const feedbackWorkload = (corpus: Pick<InputPort, 'copyToStage'>): Worklo
   ...FEEDBACK,
   ...(corpus.copyToStage && {
     copyInput: async (lease, path) => {
-      const copy = lease.adopted === true ? await corpus.copyToStage?.(lease, path) : undefined;
+      const copy = lease.adopted ? await corpus.copyToStage?.(lease, path) : undefined;
       return copy === undefined ? {} : { copy };
     },
   }),

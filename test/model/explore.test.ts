@@ -270,7 +270,7 @@ test('P-252: after all masters are killed, the next run finishes their entries',
 for (const lacks of ['executor', 'coverage build', 'sanitizer build'] as const)
   test(`a host that cannot start the ${lacks} uses up no input, and is named`, async () => {
     // With long executions, the sound master claims nothing for more than a minute.
-    const long = lacks === 'executor' ? [[1, 3, 90_000] as const] : [];
+    const long = lacks === 'executor' ? [[1, 5, 90_000] as const] : [];
     for (const [rank, nodes, durationMs] of [[0, 15, 40] as const, ...long])
       await simulate({ seed: lacks, clients: 2 }, async (world) => {
         const campaign = new Campaign(world, nodes, durationMs);

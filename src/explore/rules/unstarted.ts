@@ -5,7 +5,7 @@ import { STDIN_SHELL } from '../../records/exploration/options.ts';
 import { isStartStatus, LOADER_ERROR } from '../../records/exploration/start-failure.ts';
 
 /** Each backend of SymCC prints this before `main`. */
-const SYMCC_BANNER = 'This is SymCC running with';
+const GREETING = 'This is SymCC running with';
 
 const stderrOf = ({ stderrBase64 = '' }: CommandResult): string =>
   Buffer.from(stderrBase64, 'base64').toString();
@@ -25,6 +25,6 @@ export const withStartError = (result: CommandResult): CommandResult => {
 export const isUnstarted = (result: CommandResult, listed: readonly number[]): boolean => {
   const { exitStatus, timedOut } = result;
   const said = stderrOf(result);
-  if (exitStatus === null || timedOut || said.includes(SYMCC_BANNER)) return false;
+  if (exitStatus === null || timedOut || said.includes(GREETING)) return false;
   return LOADER_ERROR.test(said) || (isStartStatus(exitStatus) && !listed.includes(exitStatus));
 };
