@@ -73,9 +73,10 @@ export const findSection = (
     headerLine === undefined
       ? likeliest(parts, command)
       : parts.filter(({ line, endLine }) => line < headerLine && headerLine < endLine);
+  if (part === undefined && headerLine !== undefined) return null;
   if (part === undefined)
     return refuseLine(
-      headerLine ?? first.line,
+      first.line,
       'which section has the rows? Give --header-line N with the line of its column names',
     );
   const choice =
