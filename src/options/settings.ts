@@ -326,6 +326,16 @@ export const withJoinByDefault = (parsed: Parsed, launched: Launched): Parsed =>
     : { ...parsed, values: { ...values, join: true } };
 };
 
+const checkWatch = (values: FlagValues, items: Sources): void => {
+  const { inputs } = items;
+  const isReadOnce =
+    inputs.length === 0 ? items.values !== null : inputs.every((path) => path === '-');
+  if (values.watch === true && isReadOnce)
+    refuseUsage('--watch needs a directory as --input: a list is read once');
+  if (values['watch-idle'] !== undefined && values.watch !== true)
+    refuseUsage('--watch-idle says when --watch ends; give --watch too');
+};
+
 export const settingsOf = (parsed: Parsed, launched: Launched, host: HostFacts): Settings => {
   const { values, command } = parsed;
   const isRun = command.name === 'run' || command.name === 'explore';
@@ -335,12 +345,7 @@ export const settingsOf = (parsed: Parsed, launched: Launched, host: HostFacts):
   const { inputs } = items;
   if (isAgent && inputs.includes('-'))
     return refuseUsage('--input - cannot be: standard input is the client’s');
-  const isReadOnce =
-    inputs.length === 0 ? items.values !== null : inputs.every((path) => path === '-');
-  if (values.watch === true && isReadOnce)
-    return refuseUsage('--watch needs a directory as --input: a list is read once');
-  if (values['watch-idle'] !== undefined && values.watch !== true)
-    return refuseUsage('--watch-idle says when --watch ends; give --watch too');
+  checkWatch(values, items);
   const outputAsTyped = present(values.output, '--output');
   const output = resolve(host.directory, outputAsTyped);
   const dir = coordinationPathOf(values, host.directory);

@@ -1,7 +1,7 @@
 /** Names the groups of values after `:::`, and combines them with the rows of a table. */
 import { refuseUsage } from '../../records/errors.ts';
 import { NUMBER } from './header.ts';
-import type { Line, Loaded } from './load.ts';
+import type { Line, Loaded } from './loaded.ts';
 import { quoted } from './rows.ts';
 
 export interface Group {

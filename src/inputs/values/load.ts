@@ -6,6 +6,7 @@ import { positionBeyond } from '../../command/foreign-placeholders.ts';
 import { FILE, VALUES_BYTES_MAX } from '../../records/items/values.ts';
 import { headedColumns, namesAfter, productOf, type Column, type Group } from './groups.ts';
 import type { ItemNeeds } from '../../records/items/needs.ts';
+import type { Entry, Line, Loaded } from './loaded.ts';
 import { BINARY_TABLE, readTable, type TableOptions, type TableRow } from './table.ts';
 import { ITEMS_MAX, decode, readBytes, shownAs, withNewlines, type Access } from './text.ts';
 import { isWorkbook } from './workbook.ts';
@@ -39,21 +40,6 @@ export const filesOf = (spec: ValuesSpec): string[] =>
       ]
     : [spec.file];
 
-/** The values of one item, or the reason why a line is refused. */
-type Entry =
-  | { readonly values: readonly string[]; readonly line?: number }
-  | { readonly line: number; readonly why: string };
-
-export interface Loaded {
-  readonly columns: readonly string[];
-  /** The columns of `:::`, unless it is the only source of the values and no files go with them. */
-  readonly added?: readonly string[];
-  readonly entries: () => Iterable<Entry>;
-  /** No two entries have the same text. */
-  readonly isDistinct: boolean;
-  readonly remarks: readonly string[];
-}
-
 /** The command whose placeholders are checked against the columns. */
 export interface Placeholders {
   readonly command: readonly string[];
@@ -72,11 +58,6 @@ export const NOTHING: Loaded = {
 
 const VALUES_MAX = 255;
 const BINARY_LINES = 'it is binary, or its lines end with a NUL character (--null)';
-
-export interface Line {
-  readonly line: number;
-  readonly text: string;
-}
 
 /**
  * The non-empty lines with their numbers. Trailing whitespace is dropped unless lines end with NUL.

@@ -16,15 +16,8 @@ import { InputOrder, placed } from '../files/order.ts';
 import { sourcesOf } from '../files/source.ts';
 import { yieldToEventLoop } from '../../fs/listing.ts';
 import { recordColumns } from './columns.ts';
-import {
-  NOTHING,
-  checkNeeds,
-  filesOf,
-  load,
-  type Loaded,
-  type Placeholders,
-  type ValuesSpec,
-} from './load.ts';
+import { NOTHING, checkNeeds, filesOf, load, type Placeholders, type ValuesSpec } from './load.ts';
+import type { Loaded } from './loaded.ts';
 import { isRegular, shownAs, wellFormed } from './text.ts';
 import { escapeRawBytes } from '../../words/bytes.ts';
 import { checkSharedNames } from '../../command/expansion.ts';
