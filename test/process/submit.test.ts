@@ -278,6 +278,15 @@ test('an item that fits no host keeps no idle node, and has none recalled', asyn
   golden(context, (await call('flockstep wait out', 1)).stderr);
 });
 
+test('files and values multiply in a batch job, with the values that submit has read', async (context) => {
+  const { run, call, lines } = setUp(context);
+  run(`mkdir two; touch two/a two/b; printf 'seed\\n1\\n2\\n' >seeds`);
+  await call(`flockstep submit --input two --header : -- sh -c 'echo {/}{seed} >>ran' :::: seeds`);
+  await call('flockstep add --header : ::: seed 3', 2);
+  run('echo 4 >>seeds; begin 1');
+  assert.deepEqual(lines('ran').toSorted(), ['a1', 'a2', 'b1', 'b2']);
+});
+
 test('what was added to a queued job runs after stop and the same line', async (context) => {
   const { run, call, lines } = setUp(context);
   const line = `flockstep submit -- sh -c 'echo {} >>ran' ::: a`;
