@@ -86,6 +86,7 @@ import { checkedValues, tablesOf } from './values.ts';
 import { refusePurged } from '../job/store/purge.ts';
 import { ContentIndex } from '../job/store/content-index.ts';
 import type { Result } from '../records/result.ts';
+import { cachedStatus } from '../fs/file-stamp.ts';
 import { besideScripts } from '../workers/command/neighbours.ts';
 import { companionsOf } from '../steps/shared/files.ts';
 import { forgetRenewedNames, renewInputDirectory } from '../fs/name-cache.ts';
@@ -103,7 +104,11 @@ export const stepOf = async (
   const own = directoriesOf(host);
   const say = (text: string): void => host.log?.info({ isForPeople: true }, text);
   if (host.step !== undefined) {
-    const paths = [...host.step.from, ...(host.step.shared ?? []).map(({ given }) => given)];
+    const shared = (host.step.shared ?? []).map(({ given }) => given);
+    const paths = [
+      ...host.step.from,
+      ...shared.filter((path) => cachedStatus(path)?.isFile() !== true),
+    ];
     if (paths.length > 0) await awaitStartingRuns(paths, say);
     return { ...(await openStep(host.step, own)), tables: await tablesOf(host) };
   }
