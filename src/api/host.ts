@@ -90,6 +90,7 @@ import { cachedStatus } from '../fs/file-stamp.ts';
 import { besideScripts } from '../workers/command/neighbours.ts';
 import { companionsOf } from '../steps/shared/files.ts';
 import { forgetRenewedNames, renewInputDirectory } from '../fs/name-cache.ts';
+import { declarationsOf } from '../command/declared-paths.ts';
 
 const directoriesOf = ({ output, dir }: HostOptions): { directory: string; output: string } => ({
   directory: resolve(dir ?? join(output, COORDINATION_DIRECTORY)),
@@ -284,6 +285,7 @@ export const corpusOptions = async (
     watch: host.watch ?? false,
     itemBytesMax: host.maxItemBytes,
     needsDigest: usesId(options),
+    declared: declarationsOf(options),
     rehash: host.rehash,
     progress: (text) => log.info({ isForPeople: true, isProgress: true }, text),
     results: host.results ?? 'files',

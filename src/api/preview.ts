@@ -57,6 +57,8 @@ import { finishedItems, lostText } from '../ledger/selection/lost-items.ts';
 import { realStore } from '../job/store/store-port.ts';
 import { RunReasons } from './preview-reasons.ts';
 import { declaredByAttempts, declarationsOf } from '../command/declared-paths.ts';
+import { faultOfMade } from '../inputs/made-paths.ts';
+import { withDeclaredLosses } from '../master/declared-losses.ts';
 
 export interface Names {
   count: number;
@@ -242,7 +244,9 @@ const previewInJob = async (
     declared: declaredByAttempts(round.rounds),
   });
   const store = realStore(ports, inputs.output, { streamBytesMax: options.outputBytesMax });
-  const losses = await store.findLosses(epoch, finishedItems(states));
+  const stored = await store.findLosses(epoch, finishedItems(states));
+  const search = { ...round, faultOf: faultOfMade };
+  const losses = await withDeclaredLosses(stored, ports, states, search);
   const rule = {
     outdated: round.outdated,
     verdicts: rerun === 'changed' ? withLost(verdicts, losses) : undefined,

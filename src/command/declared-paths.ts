@@ -3,6 +3,8 @@ import { dirname, resolve } from 'node:path';
 import type { AttemptResult, Declarations } from '../records/items/item.ts';
 import { replacementOf, textOf, withSource, type CommandValues } from './expansion.ts';
 import { parseMakes, slotsIn, type Argument, type CommandSource } from './template.ts';
+import { inputFileOf } from '../records/items/values.ts';
+import { isAtOrBelow, tidy } from '../words/paths.ts';
 
 export interface DeclaredPath {
   /** The value of `--makes`. */
@@ -20,14 +22,11 @@ export interface DeclaredPath {
 
 export type DeclaredPaths = (values: CommandValues) => DeclaredPath[];
 
-const isAtOrBelow = (path: string, directory: string): boolean =>
-  `${path}/`.startsWith(`${directory}/`);
-
 /** A path that `{}` has made absolute is kept relative, so that it moves with the project. */
 const spelled = (text: string, template: string): string => {
   const here = `${process.cwd()}/`;
   const path = !template.startsWith('/') && text.startsWith(here) ? text.slice(here.length) : text;
-  return path.replace(/^(?:\.\/+)+(?=[^/])/, '').replace(/(?<=[^/])\/+$/, '');
+  return tidy(path);
 };
 
 const whyUnfit = (parts: Argument, path: string, values: CommandValues): string | null => {
@@ -84,6 +83,11 @@ export const declarationsOf = (options: DeclaringOptions): Declarations | undefi
   };
 };
 
+export const sourceOf = ({ shared, ...source }: Declarations): Omit<CommandSource, 'command'> => ({
+  ...source,
+  shared: shared && Object.fromEntries(shared.map(({ name, path }) => [name, path])),
+});
+
 export type KnownItem = Pick<CommandValues, 'id' | 'name' | 'origin' | 'parameters' | 'from'>;
 
 /**
@@ -91,14 +95,14 @@ export type KnownItem = Pick<CommandValues, 'id' | 'name' | 'origin' | 'paramete
  * the working directory, so a template with the input's path gives a path for each, the likeliest first.
  */
 export const declaredOfItems = (declared: Declarations): ((item: KnownItem) => DeclaredPath[]) => {
-  const { input, items, shared = [], ...source } = declared;
-  const paths = Object.fromEntries(shared.map(({ name, path }) => [name, path]));
-  const expand = declaredPathsOf({ ...source, shared: paths });
+  const { input, items } = declared;
+  const source = sourceOf(declared);
+  const expand = declaredPathsOf(source);
   const usesPath = slotsIn(parseMakes(source)).some(({ word }) => ['', '.', '//'].includes(word));
   const bases =
     input === undefined ? ['.'] : [input, dirname(input), '.'].slice(0, usesPath ? 3 : 1);
   return (item) => {
-    const name = item.name ?? item.id;
+    const name = inputFileOf(item.parameters)?.value ?? item.name ?? item.id;
     const from = item.from ?? (items === 'results' ? [] : undefined);
     return bases.flatMap((base) =>
       expand({ ...item, from, out: '/dev/null', path: usesPath ? resolve(base, name) : name }),

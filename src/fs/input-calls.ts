@@ -4,7 +4,7 @@
  * ledger, the registers and the results always find a thread.
  */
 import { constants, type BigIntStats } from 'node:fs';
-import { copyFile, realpath } from 'node:fs/promises';
+import { copyFile, mkdir, realpath } from 'node:fs/promises';
 import { poolThreads } from '../process/thread-pool.ts';
 import { blockingCalls, pooledCalls, type FileCalls } from './file-calls.ts';
 import { directoryOf } from './file-names.ts';
@@ -30,6 +30,10 @@ export const pooledInputCalls: FileCalls = {
 /** Copies a user's file to a new name, which occupies a thread until the copy is whole. */
 export const copyInput = (source: Path, target: Path): Promise<void> =>
   withThread(() => copyFile(source, target, constants.COPYFILE_EXCL));
+
+/** Makes a directory in the user's tree, with its parents. */
+export const makeInputDirectory = (path: Path): Promise<unknown> =>
+  withThread(() => mkdir(path, { recursive: true }));
 
 const DIRECTORIES_REMEMBERED = 4096;
 const localDirectories = new Map<string, Promise<boolean>>();

@@ -23,6 +23,7 @@ import type {
   ScanEntry,
   ScanShare,
   LaidOut,
+  PreparedPaths,
   StepSource,
 } from '../ports/inputs.ts';
 import { catalogInMemory, type SourceCatalog } from '../ports/sources.ts';
@@ -38,6 +39,10 @@ import { layout } from '../records/layout.ts';
 import { whyNoRoom } from '../fs/mount/free-space.ts';
 import type { Values } from './values/value-inputs.ts';
 import type { Lease } from '../records/items/item.ts';
+import { declaredPathsOf, sourceOf, type DeclaredPaths } from '../command/declared-paths.ts';
+import type { CommandValues } from '../command/expansion.ts';
+import { prepareDeclared } from './made-paths.ts';
+import { PathOwners } from './path-owners.ts';
 
 /** By default all files are inputs, and the catalog is in memory only. */
 export interface CorpusOptions extends Partial<Omit<InputsOptions, 'bytesMax' | 'sources'>> {
@@ -77,6 +82,8 @@ export class RealCorpus extends ResultStore implements CorpusPort {
   private readonly inputs: Inputs;
   private readonly values: Values | null;
   private readonly product: MultipliedFiles | null;
+  private readonly owners: PathOwners | null;
+  private readonly declaredPaths: DeclaredPaths;
   private readonly catalog: SourceCatalog;
   private readonly kept: KeptContents;
   private readonly optionsDigest: string | undefined;
@@ -122,6 +129,9 @@ export class RealCorpus extends ResultStore implements CorpusPort {
     );
     this.product =
       this.values?.multipliesFiles === true ? new MultipliedFiles(this.inputs, this.values) : null;
+    const { declared } = options;
+    this.owners = declared ? new PathOwners(declared, options.watch === true) : null;
+    this.declaredPaths = declaredPathsOf(declared ? sourceOf(declared) : {});
     this.kept = new KeptContents(output, bytesMax);
   }
 
@@ -149,7 +159,9 @@ export class RealCorpus extends ResultStore implements CorpusPort {
   }
 
   scan(share: ScanShare): AsyncIterable<ScanEntry> {
-    return this.step?.scan(share, (own) => this.scanOwn(own)) ?? this.scanOwn(share);
+    const scanAll = (part: ScanShare): AsyncIterable<ScanEntry> =>
+      this.step?.scan(part, (own) => this.scanOwn(own)) ?? this.scanOwn(part);
+    return this.owners?.scan(share, scanAll) ?? scanAll(share);
   }
 
   private scanOwn(given: ScanShare): AsyncIterable<ScanEntry> {
@@ -192,6 +204,10 @@ export class RealCorpus extends ResultStore implements CorpusPort {
       },
     );
     return copy;
+  }
+
+  prepareDeclared(values: CommandValues): Promise<PreparedPaths> {
+    return prepareDeclared(this.declaredPaths(values));
   }
 
   hasChanged(opened: OpenedContent): Promise<boolean> {

@@ -10,6 +10,7 @@ import { PathValues } from './named-files.ts';
 import { PathRecorder } from './path-recorder.ts';
 import { PathComparison } from './path-states.ts';
 import { ProgramWatch } from './program-watch.ts';
+import { faultOfMade } from './made-paths.ts';
 
 /** The limit of `paths` in schemas/shared.json, and of their names in one transaction. */
 const PATHS_MAX = 1024;
@@ -80,6 +81,7 @@ export const realVersions = (
     forget: () => (made = undefined),
     beginFiles,
     compare: () => new PathComparison(),
+    faultOfMade,
     namesFile: paths.namesFile,
   };
 };

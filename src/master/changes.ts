@@ -16,6 +16,8 @@ import { withLost } from '../ledger/rules/finished.ts';
 import { finishedItems, lostText, withLostRemedy } from '../ledger/selection/lost-items.ts';
 import { declaredByAttempts } from '../command/declared-paths.ts';
 import { isResident } from '../command/resident.ts';
+import { withDeclaredLosses } from './declared-losses.ts';
+import { MissingOutputs, restoredText } from './undeclared-outputs.ts';
 
 export class Changes {
   /** With `--rerun changed`, filled before any input is selected. */
@@ -29,6 +31,8 @@ export class Changes {
   private reloaded: Promise<void> | undefined;
   /** The verdicts on the results of earlier runs, once they have been read. */
   private earlier: ReadonlyMap<string, Verdict> | null = null;
+  /** Null with `--makes`, and until the results of earlier runs have been read. */
+  private missing: MissingOutputs | null = null;
   private readonly reported = new Set<string>();
 
   constructor(start: Membership, round: () => JobRound) {
@@ -91,9 +95,10 @@ export class Changes {
     // A Python executor judges each call itself.
     if (isResident(options.command)) return;
     if (options.rerun === 'changed') await this.reportNeighbours(ledger);
-    if (options.rerun !== undefined) return;
+    if (options.rerun !== undefined) return this.reportUndeclared(ledger);
     await this.reportLosses(ledger);
     const verdicts = await this.read(ledger);
+    await this.reportUndeclared(ledger);
     if (this.round().changes.size + verdicts.size > 0) {
       await ledger.catchUp(ledger.owners.knownPositions());
       this.tell(ledger, verdicts);
@@ -130,6 +135,17 @@ export class Changes {
       ports.log.warn({ overridesQuiet: true }, text);
   }
 
+  private async reportUndeclared(ledger: Ledger): Promise<void> {
+    const { options, ports } = this.start;
+    if (this.missing === null || this.until.every((number) => number === 0)) return;
+    await ledger.catchUp(ledger.owners.knownPositions());
+    const states = ledger.states();
+    // The files that commands have left may share a name.
+    const restored = options.feedback ? null : await restoredText(ports, states);
+    for (const text of [this.missing.text(states), restored])
+      if (text !== null) ports.log.warn({ overridesQuiet: true }, text);
+  }
+
   private async reportNeighbours(ledger: Ledger): Promise<void> {
     const { ports } = this.start;
     if (this.until.every((number) => number === 0)) return;
@@ -144,9 +160,12 @@ export class Changes {
     const { ports, view } = this.start;
     const { store } = ports;
     if (store === undefined || this.until.every((number) => number === 0)) return new Map();
-    return withRetry(ports.directory, () =>
+    const stored = await withRetry(ports.directory, () =>
       store.findLosses(view.epoch, finishedItems(ledger.states())),
     );
+    if (ports.versions === undefined) return stored;
+    const search = { ...this.round(), faultOf: ports.versions.faultOfMade, until: this.until };
+    return withDeclaredLosses(stored, ports, ledger.states(), search);
   }
 
   private async reportLosses(ledger: Ledger): Promise<void> {
@@ -172,15 +191,17 @@ export class Changes {
   }
 
   private async read(ledger: Ledger): Promise<ReadonlyMap<string, Verdict>> {
-    const { ports } = this.start;
+    const { ports, options } = this.start;
     if (ports.versions === undefined) return new Map();
     const { rounds } = this.round();
+    if (options.makes === undefined) this.missing = new MissingOutputs(ports.versions.faultOfMade);
     this.earlier = await readVerdicts(ports, ledger.states(), {
       rounds,
       declared: declaredByAttempts(rounds),
       differing: ports.versions.compare().differing,
       programs: this.afterSetup,
       until: this.until,
+      onAttempt: ledger.owners.rank === 0 ? this.missing?.note : undefined,
     });
     return this.earlier;
   }

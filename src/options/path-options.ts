@@ -8,6 +8,7 @@ import { outputLayout } from '../records/output-layout.ts';
 import type { TaskOptions } from '../work/options.ts';
 import type { Parsed } from './parse.ts';
 import { isExploring } from './unused.ts';
+import { HOST_PATH_BYTES_MAX } from '../records/limits.ts';
 
 /** The limit of `made` in schemas/shared.json. */
 const DECLARATIONS_MAX = 64;
@@ -23,6 +24,7 @@ interface Places {
 
 const checkDeclaration = (text: string, placeholder: string | undefined, places: Places): void => {
   const refuse = (why: string): never => refuseUsage(`--makes ${text}: ${why}`);
+  if (text.length > HOST_PATH_BYTES_MAX) refuseUsage('--makes: the path is too long');
   if (slotsIn(parseMakes({ placeholder, makes: [text] })).some(({ word }) => word === 'scratch'))
     refuse('{scratch} is removed after the command');
   const stores = [outputLayout.results, outputLayout.files].map((it) => `${places.output}/${it}`);

@@ -3,8 +3,9 @@
  * and never enter a record.
  */
 import type { SizeAndTime, ItemInput } from '../records/items/item-input.ts';
-import type { ComparedPath, Lease, Parameters } from '../records/items/item.ts';
+import type { ComparedPath, Lease, MadePath, Parameters } from '../records/items/item.ts';
 import type { Program } from '../records/record-kinds.ts';
+import type { CommandValues } from '../command/expansion.ts';
 
 type EarlierResults = NonNullable<ItemInput['from']>;
 
@@ -206,6 +207,18 @@ export interface EnteredStep {
   ): Promise<LaidOut>;
 }
 
+/** The paths that a command has made, or why its attempt has failed. */
+export type Made = { readonly made: MadePath[] } | { readonly failure: string };
+
+export type PreparedPaths =
+  /** Call this after a command that has succeeded. */
+  { readonly findMade: () => Promise<Made> } | { readonly refusal: string };
+
+/** Null if the path is as an attempt has left it. Without a stamp, it need only exist. */
+export type FaultOfMade = (
+  made: Omit<MadePath, 'template'>,
+) => Promise<'is missing' | 'has changed' | null>;
+
 export interface InputPort {
   /**
    * False if this master has no input option and continues the job's last selection. Default: true.
@@ -245,6 +258,8 @@ export interface InputPort {
     attempt: { readonly item: string; readonly token: number },
     path: string,
   ): Promise<string>;
+  /** Makes the parents of an attempt's paths of `--makes`, and notes what is at those paths. */
+  prepareDeclared?(values: CommandValues): Promise<PreparedPaths>;
   /** True if the items have `from`, so that each attempt needs a stage. */
   isStep?(): boolean;
   /**
@@ -298,6 +313,7 @@ export interface VersionsPort {
   besideScripts?(): Promise<Neighbour[]>;
   /** Begins a comparison with the files that are there now. */
   compare(): PathsNow;
+  readonly faultOfMade: FaultOfMade;
   /** Whether a value is the path of an existing file of any kind. */
   readonly namesFile: (value: string) => boolean;
 }

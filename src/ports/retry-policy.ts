@@ -227,6 +227,7 @@ const CORPUS_METHODS: Retryable<CorpusPort> = {
   sources: true,
   open: true,
   layOut: true,
+  prepareDeclared: true,
   copyToStage: true,
   isStep: true,
   hasChanged: true,

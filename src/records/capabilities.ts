@@ -6,6 +6,7 @@ import { layout } from './layout.ts';
 const CAPABILITIES = [
   'announced-stops',
   'compared-paths',
+  'declared-paths',
   'file-values',
   'freed-results',
   'kept-items',

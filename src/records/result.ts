@@ -109,6 +109,7 @@ const DETAIL_KEYS = [
   'resources',
   'programs',
   'namedFiles',
+  'made',
   'paths',
   'inputChanged',
   'watchedNs',

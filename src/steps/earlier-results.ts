@@ -13,7 +13,7 @@ import { LedgerFollower } from '../ledger/follower.ts';
 import { lastSelection } from '../ledger/selection/selections.ts';
 import type { EndedItem, ItemChange } from '../ledger/shard/follower.ts';
 import { FlockstepError, isFlockstepError } from '../records/errors.ts';
-import type { Parameters } from '../records/items/item.ts';
+import type { MadePath, Parameters } from '../records/items/item.ts';
 import { placeOf } from '../records/items/values.ts';
 import { VISIBILITY_TIMEOUT_MS } from '../records/limits.ts';
 import { MemberWatch } from '../steering/member-watch.ts';
@@ -22,7 +22,7 @@ import { goesOn, hasUnendedMaster, readActivity, type Activity } from './activit
 import { readList } from './lists.ts';
 import { isCut } from '../records/result.ts';
 import { REMEDY_FOR_CUT } from './cut-streams.ts';
-import { outputDigest } from './output.ts';
+import { outputDigest, withMade } from './output.ts';
 import { endingsDigest, namesText, problem, problemsBefore, refusalIn } from './problems.ts';
 import { goneError, type EarlierJob } from './step.ts';
 import { invariant } from '../records/assert.ts';
@@ -43,6 +43,8 @@ export interface Row extends Named {
   readonly origin: string;
   readonly watchedNs: string;
   readonly isFailed: boolean;
+  /** The paths of `--makes`, which are output as much as the stored files are. */
+  readonly made: readonly MadePath[] | undefined;
   isCurrent: boolean;
   /** The digest of its output; null until the whole result was seen. */
   output: string | null;
@@ -71,6 +73,7 @@ export const rowOf = (ended: EndedItem): Row => {
     parameters,
     watchedNs: state.watchedNs ?? ending?.result.watchedNs ?? '0',
     isFailed: status === 'failed',
+    made: ending?.result.made,
     isCurrent,
     output: null,
   };
@@ -195,7 +198,9 @@ export class EarlierResults {
   private async readOutputs(isRunning: boolean, signal?: AbortSignal): Promise<void> {
     this.records.expireTables();
     const read = async (row: Row): Promise<Row | null> =>
-      (row.output ??= await this.outputOf(row, isRunning)) === null ? null : row;
+      (row.output ??= withMade(await this.outputOf(row, isRunning), row.made)) === null
+        ? null
+        : row;
     for await (const row of overlapping(this.unreadRows(signal), { read })) {
       this.unread.delete(row);
       this.news.add(row[this.keyedBy]);

@@ -1,8 +1,9 @@
 /** What a later step sees of one result. Standard error and times are no part of its identity. */
-import { createHash } from 'node:crypto';
+import { createHash, hash } from 'node:crypto';
 import { ExportNames } from '../job/results/export-names.ts';
 import { itemLayout, type ItemLayout } from '../job/results/item-layout.ts';
 import type { Result } from '../records/result.ts';
+import type { MadePath } from '../records/items/item.ts';
 
 /** The stored contents of a result's links, by their paths. */
 export type LinkTargets = ReadonlyMap<string, Buffer>;
@@ -47,3 +48,7 @@ export const outputDigest = (
     digest.update(line);
   return digest.digest('base64');
 };
+
+/** Adds the paths of `--makes`. A command that has written one again may have changed what was not read of it. */
+export const withMade = (digest: string | null, made?: readonly MadePath[]): string | null =>
+  digest === null || made === undefined ? digest : hash('sha256', JSON.stringify([digest, made]));

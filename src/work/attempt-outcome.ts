@@ -107,7 +107,7 @@ export class AttemptOutcome {
   async finish(
     lease: Lease,
     result: CommandResult,
-    findDamage?: Running['findDamage'],
+    { findDamage, findMade }: Pick<Running, 'findDamage' | 'findMade'> = {},
   ): Promise<void> {
     const { corpus, options } = this.context;
     if (result.released === true) return this.releaseAttempt(lease, result);
@@ -115,7 +115,13 @@ export class AttemptOutcome {
     if (this.context.ledger.lost.wasCancelled(lease)) return this.dropCancelled(lease, result);
     if (damage !== null) return this.fail(lease, damage, { final: true, result, files: [] });
     const limits = limitsOf(lease, options);
-    const reason = failureOf(result, options, this.parts.isDraining(), limits);
+    let reason = failureOf(result, options, this.parts.isDraining(), limits);
+    if (reason === null && findMade !== undefined) {
+      const found = await findMade();
+      if ('failure' in found) reason = found.failure;
+      else if (found.made.length > 0)
+        result = { ...result, versions: { ...result.versions, ...found } };
+    }
     if (reason !== STOPPED && NO_SPACE_ERRNOS.has(result.spoolErrno ?? ''))
       return this.stopForSpace(
         lease,

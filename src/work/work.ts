@@ -44,6 +44,9 @@ import {
   type Hold,
 } from './rules/gate.ts';
 import { merged } from '../records/merged.ts';
+import type { CommandValues } from '../command/expansion.ts';
+import { contentOf } from '../ledger/rules/requests.ts';
+import type { PreparedPaths } from '../ports/inputs.ts';
 
 /**
  * The batching delay while all workers are busy, so that commands that end together share a
@@ -542,7 +545,11 @@ export class Work {
     const isOver = (): boolean => this.draining || this.context.ledger.wasRevoked(lease);
     const laidOut = (lease.from ?? options.shared) && (await corpus.layOut?.(lease, isOver));
     const copied = workload.copyInput && (await workload.copyInput(lease, opened.path));
-    const input = { ...opened, ...laidOut, ...copied };
+    const found = { ...opened, ...laidOut, ...copied };
+    const input = {
+      ...found,
+      ...('refusal' in found ? {} : await this.prepareDeclared(lease, found, out)),
+    };
     this.contents.prefetch(this.queue.leases.slice(0, pool.size));
     // The file calls above may have hung for longer than the lease lives.
     // So may those of `begin`, or another item's between that check and this function's next step.
@@ -567,11 +574,22 @@ export class Work {
     const key = leaseKey(lease);
     invariant(!this.running.has(key), 'a lease is assigned once');
     const findDamage = laidOut && 'findDamage' in laidOut ? laidOut.findDamage : undefined;
-    this.running.set(key, { worker, lease, assignment, versionsAtEnd, findDamage });
+    const findMade = 'findMade' in input ? input.findMade : undefined;
+    this.running.set(key, { worker, lease, assignment, versionsAtEnd, findDamage, findMade });
     this.status.began(worker, lease);
     this.interruptions.noteStart(lease);
     pool.assign(worker, workload.equip(worker, assignment));
     this.slots.noteAssigned(worker);
+  }
+
+  private async prepareDeclared(
+    lease: Lease,
+    { path, shared }: Pick<CommandValues, 'path' | 'shared'>,
+    out: string | null,
+  ): Promise<PreparedPaths | undefined> {
+    const { corpus, options } = this.context;
+    if (options.makes === undefined) return undefined;
+    return corpus.prepareDeclared?.({ ...lease, id: contentOf(lease), path, shared, out });
   }
 
   private async awaitTurn(turns: StartTurns, isOver: () => boolean): Promise<void> {
@@ -617,7 +635,7 @@ export class Work {
   }
 
   private endAttempt(
-    { worker, lease, assignment, versionsAtEnd, findDamage }: Running,
+    { worker, lease, assignment, versionsAtEnd, findDamage, findMade }: Running,
     result: CommandResult,
     judged?: Promise<CommandResult>,
   ): void {
@@ -644,7 +662,7 @@ export class Work {
       this.context.attempts?.commandEnded(assignment, ended);
       await this.context.workload.submit(lease, ended, async () => {
         const whole = looked === undefined ? ended : merged(ended, { versions: await looked });
-        await this.outcome.finish(lease, whole, findDamage);
+        await this.outcome.finish(lease, whole, { findDamage, findMade });
       });
     };
     if (keepsLease) this.queue.addReturned(lease);

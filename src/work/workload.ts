@@ -10,6 +10,7 @@ import type { OutputFile } from '../ports/results.ts';
 import type { Assignment, CommandResult } from '../ports/workers.ts';
 import type { VersionsAtEnd } from './attempt-versions.ts';
 import type { Gate } from './rules/gate.ts';
+import type { Made } from '../ports/inputs.ts';
 
 export interface Running {
   readonly worker: number;
@@ -18,6 +19,8 @@ export interface Running {
   readonly versionsAtEnd?: VersionsAtEnd | undefined;
   /** See `LaidOut`. */
   readonly findDamage?: (() => Promise<string | null>) | undefined;
+  /** See `PreparedPaths`. */
+  readonly findMade?: (() => Promise<Made>) | undefined;
 }
 
 /** What a workload may ask of the work loop. */

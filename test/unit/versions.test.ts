@@ -59,6 +59,7 @@ test('quick commands share one look, which comes after their end', async () => {
       };
     },
     compare: () => ({ differing: async () => [] }),
+    faultOfMade: () => Promise.resolve(null),
     namesFile: () => false,
   };
   let marks = 0;

@@ -47,6 +47,8 @@ import { sourcesOf, type InputSource } from './source.ts';
 import type { InputStore } from './store.ts';
 import { WatchedDirectories } from './watch.ts';
 import { yieldToEventLoop } from '../../fs/listing.ts';
+import type { Declarations, Parameters } from '../../records/items/item.ts';
+import { MadeFiles } from './made-files.ts';
 
 export interface InputsOptions extends ReaderOptions {
   readonly sources: readonly InputSource[];
@@ -56,6 +58,7 @@ export interface InputsOptions extends ReaderOptions {
   readonly patterns: Patterns;
   /** The lines of lists end with NUL (--null). */
   readonly isNull: boolean;
+  readonly declared?: Declarations | undefined;
 }
 
 /**
@@ -69,6 +72,8 @@ const DIRECTORIES_SHOWN = 3;
 interface Remarks extends Omit<DirectoryListing, 'entries'> {
   /** One message for each pattern that matched nothing. */
   readonly unmatched: readonly string[];
+  /** The number of files that `--makes` declares. */
+  readonly made?: number;
 }
 
 interface PlacedInput {
@@ -83,6 +88,8 @@ const isList = (source: InputSource): source is ListSource =>
 export class Inputs {
   readonly roots: InputRoots;
   readonly opened = new OpenedFiles();
+  /** The values with which each file runs, which its declared paths may have. */
+  rows: readonly Parameters[] = [];
   private readonly options: InputsOptions;
   private readonly store: InputStore;
   private readonly reader: InputReader;
@@ -264,6 +271,8 @@ export class Inputs {
           ({ entries }) => entries,
         ),
       );
+    const listed = listings.flatMap(({ entries }) => entries);
+    const inputs = (await this.madeFiles()?.leaveOut(listed)) ?? listed;
     if (share.rank === 0 && share.only === undefined) {
       if (selection.leavesNone && sources.length === this.directories.length && !share.known?.count)
         throw new FlockstepError('E_USAGE', selection.whyNone);
@@ -271,13 +280,16 @@ export class Inputs {
         hidden: listings.reduce((sum, { hidden }) => sum + hidden, 0),
         jobDirectories: listings.flatMap(({ jobDirectories }) => jobDirectories),
         unmatched: selection.unmatched,
+        made: listed.length - inputs.length,
       });
     }
-    yield* this.readFiles(
-      listings.flatMap(({ entries }) => entries),
-      share,
-      { seen, order },
-    );
+    yield* this.readFiles(inputs, share, { seen, order });
+  }
+
+  private madeFiles(): MadeFiles | null {
+    const { directories, roots, rows, isWatched } = this;
+    const { declared } = this.options;
+    return declared ? new MadeFiles(declared, { directories, roots, rows, isWatched }) : null;
   }
 
   private async *readFiles(
@@ -342,6 +354,7 @@ export class Inputs {
       selection: await InputSelection.of(patterns),
       roots: this.roots,
     });
+    const made = this.madeFiles();
     let hasLists = !this.lists.isEmpty;
     try {
       await watched.hints.open();
@@ -355,7 +368,7 @@ export class Inputs {
         yield* overlapping(found, {
           bytesRead: this.reader.identifier.bytesRead,
           read: async (input) => {
-            if (!isWanted(input, share)) return null;
+            if (made?.has(input) === true || !isWanted(input, share)) return null;
             const entry = await this.reader.read(input, { isWatched: true });
             if (!(await input.isUnchanged())) return null;
             if (entry?.kind !== 'input') return entry;
@@ -391,11 +404,12 @@ export class Inputs {
     );
   }
 
-  private remark({ hidden, jobDirectories, unmatched }: Remarks): void {
-    if (this.hasRemarked || hidden + jobDirectories.length + unmatched.length === 0) return;
+  private remark({ hidden, jobDirectories, unmatched, made = 0 }: Remarks): void {
+    if (this.hasRemarked || hidden + made + jobDirectories.length + unmatched.length === 0) return;
     this.hasRemarked = true;
     for (const text of unmatched) this.options.remark(text);
     if (hidden > 0) this.options.remark(`hidden files and directories left out: ${hidden}`);
+    if (made > 0) this.options.remark(`files that fit --makes left out: ${made}`);
     if (jobDirectories.length === 0) return;
     const more = jobDirectories.length > DIRECTORIES_SHOWN ? ', …' : '';
     const names = jobDirectories.slice(0, DIRECTORIES_SHOWN).map(shortened).join(', ');

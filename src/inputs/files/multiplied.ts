@@ -90,6 +90,7 @@ export class MultipliedFiles {
     await this.values.list(share);
     if (hasValues && (share.rank === 0 || this.inputs.isWatched))
       this.rows = await this.values.rows(share, catalog);
+    this.inputs.rows = this.rows.map(({ parameters }) => valuesOf(parameters));
     const wanted = new Map<string, boolean[]>();
     const anyWanted = (name: string, origin = name): boolean => {
       const items = this.rows.map((row) => this.identityOf(name, origin, row));

@@ -31,6 +31,8 @@ import { ContentIndex, isMarkedWhole } from './content-index.ts';
 import { listStore } from './store-names.ts';
 import { workingDirectoryOfJob } from '../stored-line.ts';
 import { forgetRenewedNames } from '../../fs/name-cache.ts';
+import { faultOfMade } from '../../inputs/made-paths.ts';
+import { withDeclaredLosses } from '../../master/declared-losses.ts';
 
 export interface ItemStates {
   /** Null unless the item is done. */
@@ -51,13 +53,26 @@ const programNow = async (program: Program, path: string): Promise<Program> => {
   return found.kind === 'content' ? { ...program, sha256: found.sha256 } : program;
 };
 
+type PathOf = (name: string) => string;
+
+interface LossSearch {
+  readonly output: string | null;
+  readonly extendsIndex: boolean;
+  readonly rounds: readonly RoundRequest[];
+  readonly pathOf: PathOf;
+}
+
 const findLosses = async (
   { ports, view }: JobReader,
   states: readonly ShardState[],
-  { output, extendsIndex }: { readonly output: string | null; readonly extendsIndex: boolean },
+  { output, extendsIndex, rounds, pathOf }: LossSearch,
 ): Promise<LostAttempts> => {
   const store = output === null ? null : realStore(ports, output, { extendsIndex });
-  return (await store?.findLosses(view.epoch, finishedItems(states))) ?? new Map();
+  const stored = (await store?.findLosses(view.epoch, finishedItems(states))) ?? new Map();
+  return withDeclaredLosses(stored, ports, states, {
+    rounds,
+    faultOf: (made) => faultOfMade({ ...made, name: pathOf(made.name) }),
+  });
 };
 
 /** The `lostText` of `readItemStates`, without its look at each file that the items have read. */
@@ -66,14 +81,10 @@ export const readLostText = async (
   output: string | null,
 ): Promise<string | null> => {
   const { states } = await job.ledger();
-  return lostText(
-    job.ports,
-    states,
-    await findLosses(job, states, { output, extendsIndex: false }),
-  );
+  const rounds = await readAllRounds(job.ports, job.view.epoch);
+  const search = { output, extendsIndex: false, rounds, pathOf: pathsOf(job) };
+  return lostText(job.ports, states, await findLosses(job, states, search));
 };
-
-type PathOf = (name: string) => string;
 
 const pathsOf = (job: JobReader, workingDirectory = '.'): PathOf => {
   forgetRenewedNames();
@@ -94,7 +105,7 @@ const roundsNow = async (job: JobReader, pathOf: PathOf): Promise<RoundRequest[]
 };
 
 /**
- * The job must have a ledger. Without `output`, no item is lost or freed. `workingDirectory` counts if
+ * The job must have a ledger. Without `output`, only a declared path can be lost. `workingDirectory` counts if
  * the job has not stored its own.
  */
 export const readItemStates = async (
@@ -113,7 +124,7 @@ export const readItemStates = async (
     differing: new PathComparison(pathOf).differing,
   });
   for (const call of await readCallVerdicts(output, states)) verdicts.set(...call);
-  const losses = await findLosses(job, states, { output, extendsIndex });
+  const losses = await findLosses(job, states, { output, extendsIndex, rounds, pathOf });
   const facts = { changes: round.changes, verdicts, losses };
   return {
     of: (item) => {
@@ -149,7 +160,8 @@ const isKnownUpToDate = async (
   const files = new ContentIndex(job.directory, view.epoch).list();
   if (files.marks.length === 0 || hasCalls(output) || (await isMarked(ports, view.epoch)))
     return false;
-  if (jobRoundOf(await roundsNow(job, pathsOf(job))).changes.size > 0) return false;
+  const rounds = await roundsNow(job, pathsOf(job));
+  if (jobRoundOf(rounds).changes.size > 0 || rounds.at(-1)?.declared !== undefined) return false;
   const store = await listStore(resolve(output));
   return store !== null && isMarkedWhole(files, { attempts, store });
 };

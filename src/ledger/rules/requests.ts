@@ -209,9 +209,9 @@ const resultBytes = (request: Request): number =>
 /** The keys, digest, size and time of one program or file in JSON. */
 const VERSION_BYTES = 96;
 
-const versionBytes = ({ programs = [], namedFiles = [], paths }: AttemptVersions): number =>
+const versionBytes = ({ programs = [], namedFiles = [], paths, made }: AttemptVersions): number =>
   [...programs, ...namedFiles].reduce((sum, { name }) => sum + VERSION_BYTES + 6 * name.length, 0) +
-  (paths === undefined ? 0 : Buffer.byteLength(JSON.stringify({ paths })));
+  ((paths ?? made) === undefined ? 0 : Buffer.byteLength(JSON.stringify({ paths, made })));
 
 /** One result of another job that an item reads, in JSON. */
 const FROM_BYTES = 200;

@@ -11,6 +11,7 @@ import { continuesRound, jobRoundOf, type JobRound, type RoundRequest } from '..
 import { withRetry } from '../../ports/retry-policy.ts';
 import { readRecord } from '../../ports/record-reader.ts';
 import { highestNumber } from '../../records/segment.ts';
+import { capabilityMark } from '../../records/capabilities.ts';
 
 type Ports = { readonly directory: SharedDirectory; readonly clock: Clock };
 
@@ -45,6 +46,8 @@ export const openRound = async (
 ): Promise<number> => {
   const { directory } = ports;
   await directory.makeDirectory(layout.rounds(epoch));
+  if (request.declared !== undefined)
+    await directory.makeDirectory(capabilityMark('declared-paths'));
   for (;;) {
     const { last, isContinued } = await lastRound(ports, epoch, request);
     if (isContinued) return last;

@@ -32,6 +32,9 @@ export interface Comparison extends PathsNow {
   readonly programs?: readonly Program[] | undefined;
   /** For each shard, the last transaction whose endings count. Default: all that were read. */
   readonly until?: readonly number[];
+  /** Gets each attempt that is read. */
+  readonly onAttempt?:
+    ((found: FoundEnding, paths: readonly ComparedPath[]) => Promise<void>) | undefined;
 }
 
 /** `doubts` says that a path has changed while a command ran, or was too large. */
@@ -132,6 +135,7 @@ export const readVerdicts = async (
   const compare = async (found: FoundEnding, recorded: readonly ComparedPath[]): Promise<void> => {
     const { item, token, result } = found.ending;
     const round = roundOf(found);
+    await now.onAttempt?.(found, recorded);
     if (round === null) return rule.noteWrites(recorded, null);
     const declared = now.declared?.(result, item).map(({ path }) => tidy(path)) ?? [];
     const paths = withDeclared(recorded, declared);

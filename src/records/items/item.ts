@@ -34,7 +34,7 @@ export type ComparedPath = NonNullable<AttemptResult['paths']>[number] & {
 /** What an attempt has run on, beyond what its round and its item say. */
 export type AttemptVersions = Pick<
   AttemptResult,
-  'programs' | 'namedFiles' | 'paths' | 'inputChanged'
+  'programs' | 'namedFiles' | 'paths' | 'made' | 'inputChanged'
 >;
 
 /** The digest of a program that changed while a command ran. It equals that of no content. */
@@ -45,6 +45,8 @@ export const ABSENT_PROGRAM = 'f'.repeat(64);
 
 /** The name under which the digest of the text of `--setup` stands among the programs. */
 export const SETUP_PROGRAM = '--setup';
+
+export type MadePath = NonNullable<AttemptResult['made']>[number];
 
 export type Declarations = NonNullable<Round['declared']>;
 

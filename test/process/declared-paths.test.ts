@@ -1,0 +1,143 @@
+/** `--makes`: what commands write outside the job stays as a run from scratch would leave it. */
+import assert from 'node:assert/strict';
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { Shell } from './pipeline-helpers.ts';
+
+/** Runs a line, and returns the items that its commands have noted in `ran`. */
+const ranBy = async (shell: Shell, ...line: Parameters<Shell['start']>): Promise<string[]> => {
+  shell.remove('ran');
+  await shell.expect(0, ...line);
+  return shell.lines('ran');
+};
+
+const treeOf = (shell: Shell, name: string): Record<string, string> => {
+  const root = join(shell.path, name);
+  const files = readdirSync(root, { recursive: true, withFileTypes: true })
+    .filter((entry) => entry.isFile())
+    .map(({ parentPath, name: leaf }) => join(parentPath, leaf));
+  return Object.fromEntries(
+    files.map((path) => [path.slice(root.length + 1), readFileSync(path, 'utf8')]),
+  );
+};
+
+const CONVERT = 'echo {rel} >>ran; tr a-z A-Z <{} >thumbs/{rel.}.jpg';
+const MIRROR = 'run --input photos --rerun changed --makes ran --makes thumbs/{rel.}.jpg';
+
+test('a mirror tree stays right after a source is added, edited or restored, and an output is deleted or edited', async (context) => {
+  const shell = new Shell(context);
+  const expect = async (ran: string[], tree: Record<string, string>): Promise<void> => {
+    assert.deepEqual(await ranBy(shell, MIRROR, CONVERT), ran);
+    assert.deepEqual(treeOf(shell, 'thumbs'), tree);
+  };
+  shell.write('photos/a.png', 'one');
+  await expect(['a.png'], { 'a.jpg': 'ONE' });
+  shell.write('photos/day one/a.png', 'two');
+  const both = { 'a.jpg': 'ONE', 'day one/a.jpg': 'TWO' };
+  await expect(['day one/a.png'], both);
+  shell.write('photos/a.png', 'new');
+  await expect(['a.png'], { ...both, 'a.jpg': 'NEW' });
+  shell.write('photos/a.png', 'one');
+  await expect(['a.png'], both);
+  shell.remove('thumbs/day one');
+  shell.write('thumbs/a.jpg', 'OWN');
+  const lost =
+    /2 results are lost: a.png \(thumbs\/a.jpg has changed\), day one\/a.png \(.* is missing\)/;
+  assert.match((await shell.expect(1, 'why')).stdout, lost);
+  assert.match((await shell.expect(0, `${MIRROR} --dry-run`, CONVERT)).stderr, /2 would run/);
+  await expect(['a.png', 'day one/a.png'], both);
+  await expect([], both);
+  await shell.expect(0, 'gc --replaced --files --yes');
+  await shell.expect(0, 'gc --retire --yes');
+  assert.deepEqual(treeOf(shell, 'thumbs'), both);
+});
+
+test('an attempt fails unless it has made each declared path itself', async (context) => {
+  const shell = new Shell(context);
+  shell.write('made/stale', 'half');
+  const script = `[ {} = unstaged ] || touch {out}/sub/f; [ {} = absent -o -e made/{} ] || echo whole >made/{}`;
+  const line = 'run --max-attempts 1 --makes made/{} --makes {out}/sub/f --makes common.log';
+  await shell.expect(1, line, script, ':::', 'absent', 'right', 'stale', 'unstaged');
+  const { stdout } = await shell.expect(1, 'results --failed --jsonl');
+  const reasons = stdout
+    .trim()
+    .split('\n')
+    .map((row) => (JSON.parse(row) as { reason: string }).reason);
+  assert.deepEqual(reasons, [
+    'did not make made/absent (--makes)',
+    'did not make made/stale (--makes); if the command skips what exists, remove the old one',
+    'did not make {out}/sub/f (--makes)',
+  ]);
+});
+
+test('an item whose master died after the command makes its path again', async (context) => {
+  const shell = new Shell(context);
+  shell.before = 'export MASTER=$$; exec "$@"';
+  const script =
+    'echo {} >>ran; echo whole >made/{}; [ -e died ] || { touch died; kill -9 $MASTER; }';
+  const words = ['run --makes made/{} --member-ttl 2', script, ':::', 'a'] as const;
+  await shell.start(...words).ended;
+  assert.deepEqual(await ranBy(shell, ...words), ['a']);
+});
+
+test('a declared directory is lost with a file below it, and a later step runs again once it is remade', async (context) => {
+  const shell = new Shell(context);
+  shell.write('sheet.csv', 'sample,rel\na,x\nb,y\n');
+  const first = [
+    'run --output first --table sheet.csv --rerun changed --masters 2 --makes runs/{rel}/',
+    'echo {sample} >>ran; mkdir -p runs/{rel}/deep; echo {sample} >runs/{rel}/deep/f',
+  ] as const;
+  const last = [
+    'run --output last --from first --gather --rerun changed --makes all.txt',
+    'echo all >>ran; cat runs/*/deep/f >all.txt',
+  ] as const;
+  assert.deepEqual(await ranBy(shell, ...first), ['a', 'b']);
+  assert.deepEqual(await ranBy(shell, ...last), ['all']);
+  shell.remove('runs/y/deep/f');
+  assert.match((await shell.expect(0, ...last)).stderr, /earlier step first .*runs\/y has changed/);
+  assert.deepEqual(await ranBy(shell, ...first), ['b']);
+  assert.deepEqual(await ranBy(shell, ...last), ['all']);
+  shell.remove('all.txt');
+  assert.deepEqual(await ranBy(shell, ...last), ['all']);
+  assert.deepEqual(shell.lines('all.txt'), ['a', 'b']);
+});
+
+test('two items cannot declare one path, whichever masters would read them', async (context) => {
+  const shell = new Shell(context);
+  for (const name of ['a.gif', 'a.png', 'a.tif']) shell.write(`photos/${name}`, name);
+  const { stderr } = await shell.expect(2, `${MIRROR} --masters 3`, CONVERT);
+  assert.match(stderr, /a.gif and a.png would both write thumbs\/a.jpg/);
+  assert.deepEqual(shell.lines('ran'), []);
+});
+
+test('a declared path below the input directory is no input, even when its source is gone', async (context) => {
+  const shell = new Shell(context);
+  const line = [
+    'run --input data --makes {.} --makes data/sums/{rel}.sum',
+    'echo {rel} >>ran; cp {} {.}; cp {} data/sums/{rel}.sum',
+  ] as const;
+  shell.write('data/a.gz', 'a');
+  shell.write('data/sums/gone.gz.sum', 'of a source that is gone');
+  assert.deepEqual(await ranBy(shell, ...line), ['a.gz']);
+  shell.write('data/sub/b.gz', 'b');
+  assert.deepEqual(await ranBy(shell, ...line), ['sub/b.gz']);
+});
+
+test('without --makes, a run names the outputs that are gone or of another content, and its advice remakes only those', async (context) => {
+  const shell = new Shell(context);
+  const [line, script] = ['run --input in --rerun changed', 'echo {/} >>ran; cp {} made/{/}'];
+  for (const name of ['in/restored', 'in/deleted', 'in/kept', 'made/other'])
+    shell.write(name, 'first');
+  for (const content of ['first', 'second']) {
+    shell.write('in/restored', content);
+    assert.doesNotMatch((await shell.expect(0, line, script)).stderr, /--makes/);
+  }
+  shell.write('in/restored', 'first');
+  shell.remove('made/deleted');
+  const { stderr } = await shell.expect(0, line, script);
+  assert.match(stderr, /restored has an earlier content again.*--makes/);
+  assert.match(stderr, /made\/deleted.* is missing.*--makes/);
+  assert.deepEqual(await ranBy(shell, `${line} --makes made/{/}`, script), ['deleted', 'restored']);
+  assert.equal(treeOf(shell, 'made')['restored'], 'first');
+});
