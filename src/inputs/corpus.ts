@@ -43,6 +43,7 @@ import { declaredPathsOf, sourceOf, type DeclaredPaths } from '../command/declar
 import type { CommandValues } from '../command/expansion.ts';
 import { prepareDeclared } from './made-paths.ts';
 import { PathOwners } from './path-owners.ts';
+import { parseMakes, slotsIn } from '../command/template.ts';
 
 /** By default all files are inputs, and the catalog is in memory only. */
 export interface CorpusOptions extends Partial<Omit<InputsOptions, 'bytesMax' | 'sources'>> {
@@ -130,7 +131,8 @@ export class RealCorpus extends ResultStore implements CorpusPort {
     this.product =
       this.values?.multipliesFiles === true ? new MultipliedFiles(this.inputs, this.values) : null;
     const { declared } = options;
-    this.owners = declared ? new PathOwners(declared, options.watch === true) : null;
+    const mayCollide = declared !== undefined && slotsIn(parseMakes(sourceOf(declared))).length > 0;
+    this.owners = mayCollide ? new PathOwners(declared, options.watch === true) : null;
     this.declaredPaths = declaredPathsOf(declared ? sourceOf(declared) : {});
     this.kept = new KeptContents(output, bytesMax);
   }

@@ -132,12 +132,19 @@ export const prepareDeclared = async (paths: readonly DeclaredPath[]): Promise<P
   return { findMade: () => findMade(paths, before) };
 };
 
+/** What this user may not look at is not lost. */
+const isDenied = (path: Buffer): Promise<boolean> =>
+  lstatInput(path).then(
+    () => false,
+    (error: unknown) => errnoOf(error) === 'EACCES',
+  );
+
 export const faultOfMade: FaultOfMade = async ({ name: path, file, directory }) => {
   const bytes = bytesOfText(path);
   // That a name exists needs no request for the file itself.
   const found = (file ?? directory) ? null : await statRenewedInput(bytes).catch(() => null);
   const status = found ?? (await freshInputStatus(bytes));
-  if (status === null) return 'is missing';
+  if (status === null) return (await isDenied(bytes)) ? null : 'is missing';
   if (file !== undefined)
     return status.isFile() && !(await fileDiffers(path, file, status)) ? null : 'has changed';
   if (directory === undefined || directory.unlisted === true) return null;

@@ -22,6 +22,8 @@ import { doubtsTexts } from '../records/items/doubts.ts';
 import { bytesOfText, escapeRawBytes } from '../words/bytes.ts';
 import { tidy } from '../words/paths.ts';
 import { programFiles } from '../workers/command/programs.ts';
+import { declaredPathsOf } from '../command/declared-paths.ts';
+import { NOT_RUN } from '../ports/store.ts';
 
 /** How many commands are listed, and how many done and failed items. `--verbose` lists all. */
 const SHOWN = 10;
@@ -137,11 +139,13 @@ export const dryRun = async (settings: Settings, host: HostOptions): Promise<num
   for (const text of found.earlierProblems ?? []) await say(text);
   if (!quiet) for (const path of [settings.output, settings.dir]) warnOfDirectory(path);
   const expand = commandExpander(master, namesFile);
+  const declared = declaredPathsOf(master);
   const commands: DryRun['commands'] = [];
   const refused: DryRun['refused'] = [];
   for (const values of found.first) {
     const name = values.name ?? values.path;
-    const expansion = expand(values);
+    const refusal = declared(values).find((each) => each.refusal !== undefined)?.refusal;
+    const expansion = refusal === undefined ? expand(values) : { refusal: NOT_RUN + refusal };
     if ('argv' in expansion) {
       commands.push({ name, ...expansion, reason: values.reason ?? NEVER_RUN });
       if (!json) await printData(`${lineIn(expansion.directory, shellLine(expansion.argv))}\n`);

@@ -32,7 +32,7 @@ const assertNoneForEachItem = (shell: Shell): void => {
   );
 };
 
-test('no blocking call is made for an input, a named file, a result or an earlier result', async (context) => {
+test('no blocking call is made for an input, a named or declared file, a result or an earlier result', async (context) => {
   const shell = distantShell(context);
   const names = Array.from({ length: ITEMS }, (_, index) => `in/sample ${index}`);
   for (const [index, name] of names.entries())
@@ -44,6 +44,8 @@ test('no blocking call is made for an input, a named file, a result or an earlie
     ['run --input in --output files', copy],
     ['run --input in --output files', copy],
     ['run --input list --output listed', 'true'],
+    ['run --input in --output mirror --makes made/{rel}/f', 'cp {} made/{rel}/f'],
+    ['run --input in --output mirror --makes made/{rel}/f', 'cp {} made/{rel}/f'],
     ['run --with shared=shared --output named', 'cat reference {}', ':::', ...names],
     ['run --from files --output step', 'cat {}/link >{out}/g'],
   ];

@@ -63,12 +63,15 @@ interface LossSearch {
 }
 
 const findLosses = async (
-  { ports, view }: JobReader,
+  job: JobReader,
   states: readonly ShardState[],
   { output, extendsIndex, rounds, pathOf }: LossSearch,
 ): Promise<LostAttempts> => {
+  const { ports, view } = job;
   const store = output === null ? null : realStore(ports, output, { extendsIndex });
   const stored = (await store?.findLosses(view.epoch, finishedItems(states))) ?? new Map();
+  // From a guessed directory, every declared path might seem to be missing.
+  if (rounds.at(-1)?.declared === undefined || workingDirectoryOfJob(job) === null) return stored;
   return withDeclaredLosses(stored, ports, states, {
     rounds,
     faultOf: (made) => faultOfMade({ ...made, name: pathOf(made.name) }),
