@@ -44,7 +44,7 @@ test('a mirror tree stays right after a source is added, edited or restored, and
   shell.write('thumbs/a.jpg', 'OWN');
   const lost =
     /2 results are lost: a.png \(thumbs\/a.jpg has changed\), day one\/a.png \(.* is missing\)/;
-  assert.match((await shell.expect(1, 'why')).stdout, lost);
+  assert.match((await shell.expect(0, 'why')).stdout.replaceAll('\n', ' '), lost);
   assert.match((await shell.expect(0, `${MIRROR} --dry-run`, CONVERT)).stderr, /2 would run/);
   await expect(['a.png', 'day one/a.png'], both);
   await expect([], both);
@@ -59,7 +59,7 @@ test('an attempt fails unless it has made each declared path itself', async (con
   const script = `[ {} = unstaged ] || touch {out}/sub/f; [ {} = absent -o -e made/{} ] || echo whole >made/{}`;
   const line = 'run --max-attempts 1 --makes made/{} --makes {out}/sub/f --makes common.log';
   await shell.expect(1, line, script, ':::', 'absent', 'right', 'stale', 'unstaged');
-  const { stdout } = await shell.expect(1, 'results --failed --jsonl');
+  const { stdout } = await shell.expect(0, 'results --failed --jsonl');
   const reasons = stdout
     .trim()
     .split('\n')

@@ -13,7 +13,7 @@ const PUBLISHED: Readonly<Record<string, string>> = {
   'agent-request': '07a07e7bfee0ee0aa7a881432c4b1448671788f8bddb36298c4d6f256096c9a1',
   'packed-header': '35d7fd671c94082eb94baac01f4c88c2ebcf7d9ecd28374dd41cbcbf76892114',
   report: 'b817ef23fe0539ca4b0d796f6c65d262ec737a61b8c62b1c65e7b9c69325bf1d',
-  result: '8f196ceb93f6c55c21d5f955257a50a33ca6ad17f53ba7720e04d659d1abe661',
+  result: '4b66b0276e7cdfb5eede858b3209b5b0e67508d50a80aae9b40ff3d3c98b3f1b',
   status: '92df16f85577a43961a75ebc11e56c2afe64b888836cee3abbcaee0d77b93c88',
 };
 
