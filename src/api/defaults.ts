@@ -42,6 +42,7 @@ export const masterOptionsOf = ({
   ...((options.memoryPerItemBytes?.length ?? 0) > 1 && {
     memoryCapacityBytes: memoryHere(process.env),
   }),
+  ...(options.workdir !== undefined && { here: process.cwd() }),
   ...given<MasterOptions>(options),
   command: options.command,
   // A program in JavaScript may pass null.

@@ -29,7 +29,7 @@ import { shortened } from '../words/error-text.ts';
 import { holdsSyntax, limitAgainst, quoted, type Limit, type Place } from './shell/quoting.ts';
 import { bytesOfText, escapeRawBytes, hasRawBytes } from '../words/bytes.ts';
 import { forBaseName } from './base-names.ts';
-import { continuesPath, fromHere, isRelativePath } from './working-directory.ts';
+import { below, continuesPath, isRelativePath } from './working-directory.ts';
 import {
   parseCommand,
   parseMakes,
@@ -270,9 +270,13 @@ const inScript = (
 };
 
 /** The values for a command that starts in another directory. */
-export const withAbsolutePaths = (values: CommandValues, namesFile: NamesFile): CommandValues => {
+export const withAbsolutePaths = (
+  values: CommandValues,
+  here: string,
+  namesFile: NamesFile,
+): CommandValues => {
   const absolute = (text: string): string =>
-    isRelativePath(text, namesFile) ? fromHere(text) : text;
+    isRelativePath(text, namesFile) ? below(here, text) : text;
   const parameters = values.parameters?.map((each) =>
     each.origin === undefined ? { ...each, value: absolute(each.value) } : each,
   );
@@ -295,10 +299,14 @@ const namesItem = (parts: Argument, { parameters }: CommandValues): boolean =>
     ({ word }) => word === '' || valuesOf(parameters).some(({ name }) => name === word),
   );
 
-const inDirectory = ([program = '', ...rest]: readonly string[], directory: string): Expansion =>
+const inDirectory = (
+  [program = '', ...rest]: readonly string[],
+  directory: string,
+  here: string,
+): Expansion =>
   directory === ''
     ? { refusal: 'not run: its --workdir is empty' }
-    : { argv: [program.includes('/') ? fromHere(program) : program, ...rest], directory };
+    : { argv: [program.includes('/') ? below(here, program) : program, ...rest], directory };
 
 /** Adds what is the same for all items. */
 export const withSource = (
@@ -316,9 +324,10 @@ export const commandExpander = (
 ): ((values: CommandValues) => Expansion) => {
   const parsed = parseCommand(source);
   const [workdir] = parseWorkdir(source);
+  const { here = '.' } = source;
   return (given) => {
     const typed = withSource(given, source);
-    const absolute = workdir === undefined ? typed : withAbsolutePaths(typed, namesFile);
+    const absolute = workdir === undefined ? typed : withAbsolutePaths(typed, here, namesFile);
     const argv: string[] = [];
     let isNamed = workdir !== undefined && namesItem(workdir, typed);
     for (const parts of parsed) {
@@ -346,7 +355,7 @@ export const commandExpander = (
       argv.push(...words);
     }
     if (!isNamed) argv.push(...appendedOf(absolute));
-    return workdir === undefined ? { argv } : inDirectory(argv, textOf(workdir, typed));
+    return workdir === undefined ? { argv } : inDirectory(argv, textOf(workdir, typed), here);
   };
 };
 
@@ -423,7 +432,7 @@ export const shellLine = (argv: readonly string[]): string => argv.map(shellWord
 /** Puts the change to a command's working directory before its shell line. */
 export const lineIn = (directory: string | undefined, line: string): string => {
   if (directory === undefined) return line;
-  const path = shellWord(fromHere(directory));
+  const path = shellWord(directory);
   return `(mkdir -p ${path} && cd ${path} && ${line})`;
 };
 

@@ -15,6 +15,8 @@ export interface CommandSource {
   readonly shared?: Readonly<Record<string, string>> | undefined;
   /** The directory in which the command starts, with placeholders. */
   readonly workdir?: string | undefined;
+  /** With `workdir`: where the user stands, as an absolute path. */
+  readonly here?: string | undefined;
   /** The paths that the command writes, with placeholders. */
   readonly makes?: readonly string[] | undefined;
   /** The job cannot have a second item. */

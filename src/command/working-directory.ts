@@ -12,8 +12,6 @@ const BEGUN_PATH = /(?:\/|(?<![\w.-])[\w.][\w.-]*)$/;
 export const below = (directory: string, path: string): string =>
   isAbsolute(path) ? path : `${directory.replace(/\/+$/, '')}/${path.replace(/^(?:\.\/+)+/, '')}`;
 
-export const fromHere = (path: string): string => below(process.cwd(), path);
-
 /**
  * A value is a path if it names a file, or has a slash and begins in a directory that exists. A bare
  * name of a directory is not, because `--workdir {}` makes one of any value.

@@ -299,6 +299,7 @@ const masterOptionsOf = (
     command: isAgent ? AGENT_COMMAND : words,
     ...((values.table ?? values.with) === undefined ? {} : { inherited: new Set(host.variables) }),
     ...(values.rerun === undefined || values.rerun === 'failed' ? {} : { rerun: values.rerun }),
+    ...(values.workdir === undefined ? {} : { here: host.directory }),
     retryFailed: values.rerun === 'failed' || (values['retry-failed'] ?? false),
     timeoutMs: plainValue(values.timeout) ?? 0,
     ...limitOptionsOf(parsed),

@@ -7,6 +7,7 @@ import { plural, printable } from '../words/words.ts';
 import { silentLog, type Log } from '../ports/log.ts';
 import { previewHost, type Names, type RunPreview } from '../api/preview.ts';
 import { commandExpander, lineIn, shellLine } from '../command/expansion.ts';
+import { below } from '../command/working-directory.ts';
 import { namesFile } from '../inputs/named-files.ts';
 import { invariant } from '../records/assert.ts';
 import { isDryRun, whyDryRun, type DryRun } from '../records/generated/dry-run.ts';
@@ -148,7 +149,8 @@ export const dryRun = async (settings: Settings, host: HostOptions): Promise<num
     const expansion = refusal === undefined ? expand(values) : { refusal: NOT_RUN + refusal };
     if ('argv' in expansion) {
       commands.push({ name, ...expansion, reason: values.reason ?? NEVER_RUN });
-      if (!json) await printData(`${lineIn(expansion.directory, shellLine(expansion.argv))}\n`);
+      const directory = expansion.directory && below(process.cwd(), expansion.directory);
+      if (!json) await printData(`${lineIn(directory, shellLine(expansion.argv))}\n`);
     } else {
       refused.push({ name, text: expansion.refusal });
       await say(`${name}: ${expansion.refusal}`);

@@ -10,7 +10,7 @@ import {
   withAbsolutePaths,
   type CommandValues,
 } from '../command/expansion.ts';
-import { fromHere } from '../command/working-directory.ts';
+import { below } from '../command/working-directory.ts';
 import type { Admission } from './admission.ts';
 import { enforcesMemory, limitsOf } from './attempt-limits.ts';
 import type { WorkContext } from './context.ts';
@@ -31,7 +31,7 @@ export const assignmentBuilder = (
 ): AssignmentBuilder => {
   const namesFile = versions?.port.namesFile ?? ((): boolean => false);
   const expand = commandExpander(options, namesFile);
-  const bytesMax = options.outputBytesMax;
+  const { outputBytesMax: bytesMax, here = '.' } = options;
   return (lease, { path, copy, prefix, shared }, out) => {
     const scratch = pool.scratch?.() ?? null;
     const values = {
@@ -49,9 +49,9 @@ export const assignmentBuilder = (
     if ('refusal' in expansion) return expansion;
     const directory = corpus.spool?.(lease.item, lease.token);
     const { memoryBytes, timeoutMs } = limitsOf(lease, options);
-    const workdir = expansion.directory === undefined ? null : fromHere(expansion.directory);
+    const workdir = expansion.directory === undefined ? null : below(here, expansion.directory);
     const environment = commandEnvironment(
-      workdir === null ? values : withAbsolutePaths(values, namesFile),
+      workdir === null ? values : withAbsolutePaths(values, here, namesFile),
       lease.token,
     );
     if (workdir !== null) environment['PWD'] = resolve(workdir);

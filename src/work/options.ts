@@ -13,6 +13,8 @@ export interface TaskOptions {
   readonly placeholder?: string;
   /** The directory in which each command starts, with placeholders. It is made if absent. */
   readonly workdir?: string;
+  /** With `workdir`: the working directory of the master, which need not be given. */
+  readonly here?: string;
   /** The paths that each command writes, with placeholders. */
   readonly makes?: readonly string[];
   /** The job has one item, so a path of `makes` needs no placeholder to be its own. Only the command line sets it. */

@@ -14,7 +14,7 @@ import { isFraction, loadOf, takeDevices } from '../records/items/device-shares.
 import { FlockstepError, boundedText, messageOf, storeError } from '../records/errors.ts';
 import type { Assignment, CommandResult } from '../ports/workers.ts';
 import { usesScratch } from '../command/expansion.ts';
-import { fromHere } from '../command/working-directory.ts';
+import { below } from '../command/working-directory.ts';
 import { removeGradually } from '../fs/remove-gradually.ts';
 import { exactEnvironment } from '../process/raw-bytes.ts';
 import { checkCommand } from './command/check.ts';
@@ -99,7 +99,9 @@ const endingOf = ({ startError, signal, exitStatus, interruptedBy }: CommandResu
 /** A relative entry of PATH would mean another directory after the change to `--workdir`. */
 const absoluteSearchPath = ({ PATH }: Readonly<NodeJS.ProcessEnv>): Record<string, string> => {
   const entries = PATH?.split(delimiter) ?? [];
-  return entries.every(isAbsolute) ? {} : { PATH: entries.map(fromHere).join(delimiter) };
+  return entries.every(isAbsolute)
+    ? {}
+    : { PATH: entries.map((entry) => below(process.cwd(), entry)).join(delimiter) };
 };
 
 const leaseKey = ({ item, token }: Pick<Assignment, 'item' | 'token'>): string =>

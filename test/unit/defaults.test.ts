@@ -51,7 +51,7 @@ test('a flag changes its own option of a master, and no other', () => {
     '--watch --watch-idle 7': { watchIdleMs: 7000 },
     '--once-per-content': { oncePerContent: true },
     '-I %': { placeholder: '%' },
-    '--workdir {out}': { workdir: '{out}' },
+    '--workdir {out}': { workdir: '{out}', here: '/' },
     '--makes out/{/}': { makes: ['out/{/}'] },
     '--max-output 7k': { outputBytesMax: 7168 },
     '--max-attempts 7': { maxAttempts: 7 },

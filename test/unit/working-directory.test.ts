@@ -5,11 +5,11 @@ import { commandExpander, usesOut, usesScratch } from '../../src/command/expansi
 import { ItemNames } from '../../src/command/item-names.ts';
 import { commandIdentity } from '../../src/command/template.ts';
 
-const HERE = process.cwd();
+const HERE = '/here';
 const EXISTING = new Set(['a.txt', 'a b.txt', '1', 'cases', 'cases/', 'cases/a/', 'tree', 'tree/']);
 
 const expand = (workdir: string, command: readonly string[], ...values: string[]) =>
-  commandExpander({ command, workdir }, (path) => EXISTING.has(path))({
+  commandExpander({ command, workdir, here: HERE }, (path) => EXISTING.has(path))({
     path: values.join(' '),
     id: 'id',
     out: '/out',

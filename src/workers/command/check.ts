@@ -76,7 +76,7 @@ const whyAlwaysTooLong = (source: CommandSource): string => {
 export const checkCommand = (source: CommandSource, path?: string | null): void => {
   const { command, placeholder } = source;
   if (placeholder === '') throw new FlockstepError('E_USAGE', 'the placeholder is empty');
-  // Paths are made absolute with `process.cwd()`, which replaces other bytes.
+  // Node replaces other bytes in the directory with which paths are made absolute.
   if (source.workdir !== undefined)
     requireUtf8('with --workdir, the directory', workingDirectory());
   const [program = ''] = command;

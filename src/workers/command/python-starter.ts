@@ -13,7 +13,7 @@
 import { closeSync, openSync, readFileSync, readSync } from 'node:fs';
 import { delimiter, isAbsolute, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { fromHere } from '../../command/working-directory.ts';
+import { below } from '../../command/working-directory.ts';
 import { Child } from '../../process/child.ts';
 import type { Usage } from '../../records/items/item.ts';
 import type { CapturePipe } from './capture-pipe.ts';
@@ -129,7 +129,7 @@ export class PythonStarter implements Starter {
     const number = ++this.count;
     this.commands.set(number, { request, events, pid: null });
     const { argv, directory, environment, stdout, stderr } = request;
-    const place = directory === undefined ? ['', file] : [directory, fromHere(file)];
+    const place = directory === undefined ? ['', file] : [directory, below(process.cwd(), file)];
     const fields = [String(number), stdout.path, stderr.path, String(argv.length), ...place];
     this.send([...fields, ...argv, ...variables(environment)]);
   }
