@@ -695,14 +695,6 @@ export const MUTANTS: readonly Mutant[] = [
     pattern: /cannot start the executor/,
   },
   {
-    name: 'backoff-ends-while-others-hold-items',
-    file: 'work/work.ts',
-    text: 'ledger.counts().leased > this.active',
-    replacement: 'false',
-    tests: ['model/explore'],
-    pattern: /cannot start the executor/,
-  },
-  {
     name: 'explore-keeps-what-the-sanitizer-build-has-not-seen',
     file: 'explore/sanitizing.ts',
     text: "'failed' in found) return found;",

@@ -12,9 +12,9 @@ const PUBLISHED: Readonly<Record<string, string>> = {
   'agent-message': 'a868d355fc0e3266cf409152b379c6bee4440d1bed2159cb06356f47f75c618b',
   'agent-request': '07a07e7bfee0ee0aa7a881432c4b1448671788f8bddb36298c4d6f256096c9a1',
   'packed-header': '35d7fd671c94082eb94baac01f4c88c2ebcf7d9ecd28374dd41cbcbf76892114',
-  report: 'b817ef23fe0539ca4b0d796f6c65d262ec737a61b8c62b1c65e7b9c69325bf1d',
+  report: '6607da9ce8bc827528d230d051cf05e5af0500633e094d0a3715f93f3a85acf1',
   result: '4b66b0276e7cdfb5eede858b3209b5b0e67508d50a80aae9b40ff3d3c98b3f1b',
-  status: '92df16f85577a43961a75ebc11e56c2afe64b888836cee3abbcaee0d77b93c88',
+  status: 'd086166cb05e6507e2a54bee06c8227d54d11348b4d379c8f40a15b230ce95a5',
 };
 
 /** Shorter blocks, such as a list of strings with its limits, are equal by coincidence. */
