@@ -5,6 +5,7 @@ import { replacementOf, textOf, withSource, type CommandValues } from './expansi
 import { parseMakes, slotsIn, type Argument, type CommandSource } from './template.ts';
 import { inputFileOf } from '../records/items/values.ts';
 import { isAtOrBelow, tidy } from '../words/paths.ts';
+import { below } from './working-directory.ts';
 
 export interface DeclaredPath {
   /** The value of `--makes`. */
@@ -23,37 +24,45 @@ export interface DeclaredPath {
 export type DeclaredPaths = (values: CommandValues) => DeclaredPath[];
 
 /** A path that `{}` has made absolute is kept relative, so that it moves with the project. */
-const spelled = (text: string, template: string): string => {
-  const here = `${process.cwd()}/`;
-  const path = !template.startsWith('/') && text.startsWith(here) ? text.slice(here.length) : text;
-  return tidy(path);
+const spelled = (text: string, template: string, here?: string): string => {
+  const isMadeAbsolute =
+    here !== undefined && !template.startsWith('/') && text.startsWith(`${here}/`);
+  return tidy(isMadeAbsolute ? `.${text.slice(here.length)}` : text);
 };
 
-const whyUnfit = (parts: Argument, path: string, values: CommandValues): string | null => {
+const whyUnfit = (
+  parts: Argument,
+  path: string,
+  values: CommandValues,
+  here?: string,
+): string | null => {
   const slots = slotsIn([parts]);
   const unknown = slots.find(({ word }) => replacementOf(word, values) === undefined);
   if (unknown !== undefined) return `${unknown.text} is no placeholder of this item`;
   if (values.from !== undefined && slots.some(({ word }) => word === ''))
     return 'with --from, {} is removed after the command';
   if (path === '') return 'the path is empty';
-  const isShared = Object.values(values.shared ?? {}).some((shared) =>
-    isAtOrBelow(resolve(path), shared),
+  const isShared = Object.values(values.shared ?? {}).some(
+    (shared) => here !== undefined && isAtOrBelow(resolve(here, path), shared),
   );
   return isShared ? `--with names ${path}, so every item would depend on it` : null;
 };
 
-/** Parses `--makes`, and returns the function that expands it for an item. */
-export const declaredPathsOf = (source: Omit<CommandSource, 'command'>): DeclaredPaths => {
+/** Parses `--makes`, and returns the function that expands it for an item. `here` is the working directory. */
+export const declaredPathsOf = (
+  source: Omit<CommandSource, 'command'>,
+  here?: string,
+): DeclaredPaths => {
   const parsed = parseMakes(source);
   return (given) => {
     const values = withSource(given, source);
     return parsed.map((parts, at): DeclaredPath => {
       const template = source.makes?.[at] ?? '';
       const words = slotsIn([parts]).map(({ word }) => word);
-      const path = spelled(textOf(parts, values), template);
+      const path = spelled(textOf(parts, values), template, here);
       const isOwn = words.length > 0 || source.hasOneItem === true;
       const kind = words.includes('out') ? 'out' : isOwn ? 'own' : 'common';
-      const why = kind === 'out' && path === '' ? null : whyUnfit(parts, path, values);
+      const why = kind === 'out' && path === '' ? null : whyUnfit(parts, path, values, here);
       return {
         template,
         path,
@@ -105,7 +114,7 @@ export const declaredOfItems = (declared: Declarations): ((item: KnownItem) => D
     const name = inputFileOf(item.parameters)?.value ?? item.name ?? item.id;
     const from = item.from ?? (items === 'results' ? [] : undefined);
     return bases.flatMap((base) =>
-      expand({ ...item, from, out: '/dev/null', path: usesPath ? resolve(base, name) : name }),
+      expand({ ...item, from, out: '/dev/null', path: below(base, name) }),
     );
   };
 };

@@ -133,7 +133,7 @@ export class RealCorpus extends ResultStore implements CorpusPort {
     const { declared } = options;
     const mayCollide = declared !== undefined && slotsIn(parseMakes(sourceOf(declared))).length > 0;
     this.owners = mayCollide ? new PathOwners(declared, options.watch === true) : null;
-    this.declaredPaths = declaredPathsOf(declared ? sourceOf(declared) : {});
+    this.declaredPaths = declaredPathsOf(declared ? sourceOf(declared) : {}, process.cwd());
     this.kept = new KeptContents(output, bytesMax);
   }
 

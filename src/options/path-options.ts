@@ -1,11 +1,11 @@
 /** The options of a master for `--makes` and `{rel}`. */
-import { resolve } from 'node:path';
+import { relative, resolve } from 'node:path';
 import { parseMakes, slotsIn } from '../command/template.ts';
 import { isWithin } from '../inputs/files/origins.ts';
 import { inputPrefixesOf } from '../inputs/files/source.ts';
 import { refuseUsage } from '../records/errors.ts';
 import { outputLayout } from '../records/output-layout.ts';
-import type { TaskOptions } from '../work/options.ts';
+import type { MasterOptions } from '../master/options.ts';
 import type { Parsed } from './parse.ts';
 import { isExploring } from './unused.ts';
 import { HOST_PATH_BYTES_MAX } from '../records/limits.ts';
@@ -32,11 +32,17 @@ const checkDeclaration = (text: string, placeholder: string | undefined, places:
   if (own !== undefined) refuse(`the job keeps its own files in ${own}`);
 };
 
+/** Like the declared paths that `{}` gives, it is relative if it lies below `here`. */
+const spelledFrom = (here: string, typed: string): string => {
+  const path = resolve(here, typed);
+  return isWithin(path, here) ? relative(here, path) || '.' : path;
+};
+
 /** Throws E_USAGE. */
 export const pathOptionsOf = (
   parsed: Parsed,
   places: Places,
-): Pick<TaskOptions, 'makes' | 'hasOneItem' | 'inputPrefixes' | 'items' | 'input'> => {
+): Pick<MasterOptions, 'makes' | 'hasOneItem' | 'inputPrefixes' | 'items' | 'input'> => {
   const { values, operands } = parsed;
   const makes = [...new Set([values.makes ?? []].flat())];
   if (makes.length > DECLARATIONS_MAX)
@@ -57,6 +63,6 @@ export const pathOptionsOf = (
     ...(gathersAll && !hasValues && { hasOneItem: true }),
     ...(prefixes && { inputPrefixes: prefixes }),
     ...(items && { items }),
-    ...(input !== undefined && { input }),
+    ...(input !== undefined && { input: spelledFrom(places.directory, input) }),
   };
 };

@@ -140,7 +140,7 @@ export const dryRun = async (settings: Settings, host: HostOptions): Promise<num
   for (const text of found.earlierProblems ?? []) await say(text);
   if (!quiet) for (const path of [settings.output, settings.dir]) warnOfDirectory(path);
   const expand = commandExpander(master, namesFile);
-  const declared = declaredPathsOf(master);
+  const declared = declaredPathsOf(master, process.cwd());
   const commands: DryRun['commands'] = [];
   const refused: DryRun['refused'] = [];
   for (const values of found.first) {

@@ -85,7 +85,7 @@ test('a declared directory is lost with a file below it, and a later step runs a
   const shell = new Shell(context);
   shell.write('sheet.csv', 'sample,rel\na,x\nb,y\n');
   const first = [
-    'run --output first --table sheet.csv --rerun changed --masters 2 --makes runs/{rel}/',
+    'run --output first --table sheet.csv --rerun changed --makes runs/{rel}/',
     'echo {sample} >>ran; mkdir -p runs/{rel}/deep; echo {sample} >runs/{rel}/deep/f',
   ] as const;
   const last = [
@@ -106,7 +106,7 @@ test('a declared directory is lost with a file below it, and a later step runs a
 test('two items cannot declare one path, whichever masters would read them', async (context) => {
   const shell = new Shell(context);
   for (const name of ['a.gif', 'a.png', 'a.tif']) shell.write(`photos/${name}`, name);
-  const { stderr } = await shell.expect(2, `${MIRROR} --masters 3`, CONVERT);
+  const { stderr } = await shell.expect(2, `${MIRROR} --masters 2`, CONVERT);
   assert.match(stderr, /a.gif and a.png would both write thumbs\/a.jpg/);
   assert.deepEqual(shell.lines('ran'), []);
 });

@@ -24,11 +24,11 @@ test('{rel} is the path below the input’s own directory, and never leads out o
 test('a declared path is the item’s own only with a placeholder, and is refused if it cannot be kept', () => {
   const shared = { ref: '/ref' };
   const of = (path: string, values: Partial<CommandValues> = {}): string | undefined => {
-    const [declared] = declaredPathsOf({ makes: [path], shared })({ ...FILE, ...values });
+    const [declared] = declaredPathsOf({ makes: [path], shared }, '/here')({ ...FILE, ...values });
     return declared?.refusal ?? `${declared?.kind} ${declared?.path}`;
   };
   assert.equal(of('./runs/{/}/'), 'own runs/x');
-  assert.equal(of('{}.gz', { path: `${process.cwd()}/in/x` }), 'own in/x.gz');
+  assert.equal(of('{}.gz', { path: '/here/in/x' }), 'own in/x.gz');
   assert.equal(of('{out}/f'), 'out /stage/out/f');
   assert.equal(of('all.log'), 'common all.log');
   assert.match(of('{sampel}.txt') ?? '', /\{sampel\} is no placeholder/);
