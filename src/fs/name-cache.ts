@@ -10,6 +10,7 @@
  * Not guaranteed: anything on a mount with `nocto`, or on FUSE, whose names expire by time alone.
  */
 import { constants, readlinkSync } from 'node:fs';
+import { textOfBytes } from '../words/bytes.ts';
 import { directoryOf, pathBelow } from './file-names.ts';
 import { callsInDirectory } from './input-calls.ts';
 import { closeQuietly, closeWith, openFresh, openWith } from './read.ts';
@@ -29,8 +30,8 @@ const renewing = new Map<string, Promise<void>>();
 export const forgetRenewedNames = (): void => renewed.clear();
 
 const keyOf = (directory: Path): string => {
-  const text = typeof directory === 'string' ? directory : `\0${directory.toString('latin1')}`;
-  return /^\0?\//.test(text) ? text : `${process.cwd()}/${text}`;
+  const text = typeof directory === 'string' ? directory : textOfBytes(directory);
+  return text.startsWith('/') ? text : `${process.cwd()}/${text}`;
 };
 
 const markRenewed = (key: string): void => {

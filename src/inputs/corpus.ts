@@ -24,6 +24,7 @@ import type {
   ScanShare,
   LaidOut,
   PreparedPaths,
+  StartingAttempt,
   StepSource,
 } from '../ports/inputs.ts';
 import { catalogInMemory, type SourceCatalog } from '../ports/sources.ts';
@@ -40,7 +41,6 @@ import { whyNoRoom } from '../fs/mount/free-space.ts';
 import type { Values } from './values/value-inputs.ts';
 import type { Lease } from '../records/items/item.ts';
 import { declaredPathsOf, sourceOf, type DeclaredPaths } from '../command/declared-paths.ts';
-import type { CommandValues } from '../command/expansion.ts';
 import { prepareDeclared } from './made-paths.ts';
 import { PathOwners } from './path-owners.ts';
 import { parseMakes, slotsIn } from '../command/template.ts';
@@ -208,8 +208,8 @@ export class RealCorpus extends ResultStore implements CorpusPort {
     return copy;
   }
 
-  prepareDeclared(values: CommandValues): Promise<PreparedPaths> {
-    return prepareDeclared(this.declaredPaths(values));
+  prepareDeclared(attempt: StartingAttempt): Promise<PreparedPaths> {
+    return prepareDeclared(this.declaredPaths(attempt));
   }
 
   hasChanged(opened: OpenedContent): Promise<boolean> {

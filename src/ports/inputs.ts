@@ -5,7 +5,6 @@
 import type { SizeAndTime, ItemInput } from '../records/items/item-input.ts';
 import type { ComparedPath, Lease, MadePath, Parameters } from '../records/items/item.ts';
 import type { Program } from '../records/record-kinds.ts';
-import type { CommandValues } from '../command/expansion.ts';
 
 type EarlierResults = NonNullable<ItemInput['from']>;
 
@@ -207,6 +206,14 @@ export interface EnteredStep {
   ): Promise<LaidOut>;
 }
 
+/** With the values of its placeholders on this host. */
+export interface StartingAttempt extends Lease {
+  readonly path: string;
+  readonly shared?: Readonly<Record<string, string>> | undefined;
+  readonly id: string;
+  readonly out: string | null;
+}
+
 /** The paths that a command has made, or why its attempt has failed. */
 export type Made = { readonly made: MadePath[] } | { readonly failure: string };
 
@@ -259,7 +266,7 @@ export interface InputPort {
     path: string,
   ): Promise<string>;
   /** Makes the parents of an attempt's paths of `--makes`, and notes what is at those paths. */
-  prepareDeclared?(values: CommandValues): Promise<PreparedPaths>;
+  prepareDeclared?(attempt: StartingAttempt): Promise<PreparedPaths>;
   /** True if the items have `from`, so that each attempt needs a stage. */
   isStep?(): boolean;
   /**

@@ -44,9 +44,8 @@ import {
   type Hold,
 } from './rules/gate.ts';
 import { merged } from '../records/merged.ts';
-import type { CommandValues } from '../command/expansion.ts';
 import { contentOf } from '../ledger/rules/requests.ts';
-import type { PreparedPaths } from '../ports/inputs.ts';
+import type { PreparedPaths, StartingAttempt } from '../ports/inputs.ts';
 
 /**
  * The batching delay while all workers are busy, so that commands that end together share a
@@ -584,7 +583,7 @@ export class Work {
 
   private async prepareDeclared(
     lease: Lease,
-    { path, shared }: Pick<CommandValues, 'path' | 'shared'>,
+    { path, shared }: Pick<StartingAttempt, 'path' | 'shared'>,
     out: string | null,
   ): Promise<PreparedPaths | undefined> {
     const { corpus, options } = this.context;
