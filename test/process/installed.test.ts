@@ -85,7 +85,7 @@ test(
 const otherNode = process.env['FLOCKSTEP_TEST_NODE_PREFIX'];
 
 test(
-  'on another release of Node: the package installs, compiles its addon and runs the main job',
+  'on another release of Node: the package installs, compiles its addon, runs the main job and exports',
   { skip: otherNode === undefined ? 'FLOCKSTEP_TEST_NODE_PREFIX names no other Node' : skip },
   (context) => {
     const root = temporaryDirectory(context);
@@ -108,6 +108,24 @@ test(
     assert.equal(publishedResults(join(root, 'out')).length, 3);
     for (const reader of ['status', 'results', 'verify', 'report'])
       withNode(root, command, reader, 'out');
+
+    // Releases of Node differ in the group, mode and time that they give to a copy.
+    const group = process.geteuid?.() === 0 ? 4242 : (process.getegid?.() ?? 0);
+    run(root, 'install', '-d', '-m', '2770', '-g', `${group}`, 'team');
+    const script = `cd {out}; seq 400000 | tee large; echo {} >small; chmod 640 *; touch -d @1000 *`;
+    withNode(root, command, 'run', '--output', 'files', '--', 'sh', '-c', script, ':::', 'a');
+    for (const folder of ['team', 'own'])
+      withNode(root, command, 'results', 'files', '--export', folder);
+    const facts = (format: string, ...paths: string[]): string[] =>
+      run(root, 'stat', '-c', format, ...paths)
+        .trim()
+        .split('\n');
+    const [shared, own] = ['team', 'own'].map((folder) => [
+      `${folder}/a/small`,
+      `${folder}/a/large`,
+    ]) as [string[], string[]];
+    assert.deepEqual(new Set(facts('%g', 'team/a/stdout', ...shared)), new Set([`${group}`]));
+    assert.deepEqual(new Set(facts('%a %Y', ...shared, ...own)), new Set(['640 1000']));
   },
 );
 
