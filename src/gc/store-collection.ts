@@ -106,7 +106,8 @@ export class StoreCollection {
       throw new FlockstepError(
         'E_RECORD',
         `the record of ${plural(store.unreadable, 'current result')} is missing or damaged, so gc cannot tell ` +
-          `which files are replaced: run \`${shellWords(['flockstep', 'verify', ports.output.root, '--contents'])}\`, ` +
+          'which files are replaced: ' +
+          `run \`${shellWords(['flockstep', 'verify', ports.output.root, '--contents'])}\`, ` +
           'and then the job with --rerun changed',
       );
     const parts = (['replaced', 'files'] as const)
