@@ -224,8 +224,7 @@ export class JobWork {
       startWorkers: this.starterOnDemand(this.pool),
       ledger,
       emit: control.onEvent,
-      markRefused: (text) =>
-        markRefused(directory, view.epoch, this.run?.selection ?? selection, text),
+      markRefused: (text) => markRefused(directory, view.epoch, this.run?.selection ?? 0, text),
       attempts: control.attempts,
       versions: this.changes.recording,
       awaitValidProof: this.context.awaitValidProof,
