@@ -628,7 +628,8 @@ const ALLOCATIONS = {
   account: flag(text('NAME'), 'the account that pays for the batch jobs'),
   cpus: flag(
     integer('N', 1, 4096),
-    'processors of each batch job (default: the whole node; with --gpus, one for each GPU or each command that shares it, or what an item needs)',
+    'processors of each batch job (default: the whole node; with --gpus, one for each GPU or ' +
+      'each command that shares it, or what an item needs)',
   ),
   gpus: flag(integer('N', 1, 64), 'GPUs of each batch job'),
   'batch-system': flag(
