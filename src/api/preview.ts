@@ -24,7 +24,7 @@ import { contentOf, type NewItem } from '../ledger/rules/requests.ts';
 import { changesIn, doubtsIn, countsOf, type Change } from '../ledger/rules/summary.ts';
 import type { ItemState, LedgerCounts } from '../records/items/item.ts';
 import type { Job } from '../records/record-kinds.ts';
-import { roundRequest } from '../ledger/rules/rounds.ts';
+import { roundRequest, type JobRound } from '../ledger/rules/rounds.ts';
 import { placeOf } from '../records/items/values.ts';
 import { followed, isCoordination } from '../job/locate.ts';
 import { findJob } from '../job/open.ts';
@@ -52,7 +52,7 @@ import { checkCommand } from '../workers/command/check.ts';
 import { programsOf, setupAsProgram } from '../workers/command/programs.ts';
 import { identityRuleOf } from '../records/legacy/identity-rule.ts';
 import { commandIdentity } from '../command/template.ts';
-import { withLost } from '../ledger/rules/finished.ts';
+import { withLost, type FinishedFacts } from '../ledger/rules/finished.ts';
 import { finishedItems, lostText } from '../ledger/selection/lost-items.ts';
 import { realStore } from '../job/store/store-port.ts';
 import { RunReasons } from './preview-reasons.ts';
@@ -217,23 +217,14 @@ interface PreviewedRun {
   readonly setup: string | undefined;
 }
 
-const previewInJob = async (
-  { ports, job, view }: StoredJob,
+/** What is outdated or lost for the line of the preview. */
+const findChanges = async (
+  ports: LedgerPorts,
+  epoch: string,
+  states: readonly ShardState[],
   { inputs, options, setup }: PreviewedRun,
-  count: number,
-  onOpen?: OnOpen,
-): Promise<RunPreview> => {
-  const { epoch, shards } = job;
-  warnOfOtherJob(job, options, ports.log);
-  const states = await readLedger({ epoch, shards }, ports);
-  const catalog = catalogInMemory(await readSources(ports, epoch));
-  const corpus = previewCorpus({ ...inputs, epoch, catalog });
-  const next = Math.max(view, ...states.map((state) => state.view)) + 1;
-  const before = { ...(await lastSelection(ports.directory, epoch)), items: selectedIn(states) };
-  const last = corpus.namesInputs() ? null : before;
-  if (last !== null) checkContinued(last);
-  const selection = last?.selection ?? next;
-  const { command, rerun = null, retryFailed = false, feedback } = options;
+): Promise<Omit<FinishedFacts, 'changes'> & { round: JobRound; comparison: PathComparison }> => {
+  const { command, rerun = null } = options;
   const programs = [...(await programsOf(command, options.workdir)), ...setupAsProgram(setup)];
   const request = roundRequest(commandIdentity(options), programs, rerun, declarationsOf(options));
   const round = await previewRound(ports, epoch, request);
@@ -247,6 +238,28 @@ const previewInJob = async (
   const stored = await store.findLosses(epoch, finishedItems(states));
   const search = { ...round, faultOf: faultOfMade };
   const losses = await withDeclaredLosses(stored, ports, states, search);
+  return { round, verdicts, losses, comparison };
+};
+
+const previewInJob = async (
+  { ports, job, view }: StoredJob,
+  line: PreviewedRun,
+  count: number,
+  onOpen?: OnOpen,
+): Promise<RunPreview> => {
+  const { epoch, shards } = job;
+  const { inputs, options } = line;
+  warnOfOtherJob(job, options, ports.log);
+  const states = await readLedger({ epoch, shards }, ports);
+  const catalog = catalogInMemory(await readSources(ports, epoch));
+  const corpus = previewCorpus({ ...inputs, epoch, catalog });
+  const next = Math.max(view, ...states.map((state) => state.view)) + 1;
+  const before = { ...(await lastSelection(ports.directory, epoch)), items: selectedIn(states) };
+  const last = corpus.namesInputs() ? null : before;
+  if (last !== null) checkContinued(last);
+  const selection = last?.selection ?? next;
+  const { rerun = null, retryFailed = false, feedback } = options;
+  const { round, verdicts, losses, comparison } = await findChanges(ports, epoch, states, line);
   const rule = {
     outdated: round.outdated,
     verdicts: rerun === 'changed' ? withLost(verdicts, losses) : undefined,

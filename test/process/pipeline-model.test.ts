@@ -240,7 +240,7 @@ class Pipeline {
       if (kind === 'rename') this.set(this.add(), text);
       this.samples.delete(name);
       this.shell.remove(`in/${name}`);
-    } else {
+    } else if (kind === 'fail' || kind === 'stop' || kind === 'kill') {
       const added = this.add();
       if (step === 'r') this.reference += 1;
       const names = { r: 'ref', a: added, b: added, c: added, d: `${added}-p`, e: 'p' };
