@@ -150,6 +150,18 @@ test('files times values: only new values and edited files run, and a later step
   ]);
 });
 
+test('a listed directory with values runs again once a file in it is edited', async (t) => {
+  const { run, file, path } = place(t);
+  mkdirSync(join(path, 'case'));
+  file('list', 'case\n');
+  const line = ['--input', 'list', '--rerun', 'changed', '--print', '--quiet', '--'];
+  for (const text of ['old', 'edited']) {
+    file('case/f', text);
+    const ended = await run([...line, 'sh', '-c', 'cd {}; echo $(cat f) {1}', ':::', 'x']);
+    assert.equal(ended.stdout, `${text} x\n`, ended.stderr);
+  }
+});
+
 test('the longest line that is accepted reaches its command', async (t) => {
   const { run, file, path, output } = place(t);
   file('long', `${'x'.repeat(VALUES_BYTES_MAX)}\n`);

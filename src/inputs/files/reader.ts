@@ -10,8 +10,9 @@ import { constants, statSync } from 'node:fs';
 import { access } from 'node:fs/promises';
 import { cachedInputStatus } from '../../fs/file-stamp.ts';
 import { lstatInput, statInput } from '../../fs/input-calls.ts';
-import type { FoundInput, ScanEntry, ScanShare } from '../../ports/inputs.ts';
+import type { OpenedItem, ScanEntry, ScanShare } from '../../ports/inputs.ts';
 import { directoryContent } from '../../records/items/item-key.ts';
+import { inputFileOf } from '../../records/items/values.ts';
 import { outsideOwnDirectories, type ListedInput } from './directories.ts';
 import { foundInput, refusedInput, unreadable, whyNotName } from './entry.ts';
 import {
@@ -60,12 +61,13 @@ export const isDirectoryAt = async (path: string | Buffer): Promise<boolean> =>
 /**
  * Whether an item is a listed directory, identified by its origin or, in an older job, by its name.
  */
-export const isDirectoryItem = ({
-  id,
-  name,
-  origin,
-}: Pick<FoundInput, 'id' | 'name' | 'origin'>): boolean =>
-  [name, origin].some((text) => typeof text === 'string' && id === directoryContent(text));
+export const isDirectoryItem = (
+  item: Pick<OpenedItem, 'id' | 'name' | 'origin' | 'parameters'>,
+): boolean => {
+  const file = inputFileOf(item.parameters);
+  const texts = file === undefined ? [item.name, item.origin] : [file.value, file.origin];
+  return texts.some((text) => typeof text === 'string' && item.id === directoryContent(text));
+};
 
 export class InputReader {
   persist: NonNullable<ScanShare['persist']> = (step) => step();
