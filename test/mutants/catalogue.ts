@@ -1134,14 +1134,15 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'inputs/values/table.ts',
     text: 'const name = isMultiplied ?',
     replacement: 'const name = false ?',
-    tests: ['unit/multiplied-sources'],
+    tests: ['unit/written-tables'],
   },
   {
     name: 'gnu-parallel-loses-its-groups',
     file: 'options/groups.ts',
     text: 'GNU_PARALLEL.test(word)',
     replacement: 'false',
-    tests: ['unit/multiplied-sources'],
+    tests: ['unit/command-line'],
+    pattern: /unless GNU parallel gets it/,
   },
   {
     name: 'later-sections-run-as-rows',

@@ -1,8 +1,10 @@
 /** Tables as R, pandas and sequencers write them, and rows at the limits. */
 import assert from 'node:assert/strict';
+import { writeFileSync } from 'node:fs';
 import { test } from 'node:test';
+import { sourcesOf } from '../../src/records/items/combinations.ts';
 import { failsWith } from '../support/fs.ts';
-import { ground, linesNamedIn } from './support/values.ts';
+import { ground, linesNamedIn, look } from './support/values.ts';
 
 test('the row names of R and pandas are the first value, however they are written', async (t) => {
   const { table } = ground(t);
@@ -32,6 +34,15 @@ test('a surplus value is no row name if R would not have written the table so', 
     await assert.rejects(table(text), failsWith('E_USAGE', /column 3 has no name.*first column/));
   assert.deepEqual((await table('a\tb\nx\t1\t\ny\t2\t\n')).rows, ['x|1', 'y|2']);
   assert.deepEqual((await table('Title\n\na\tb\n1\t2\n')).rows, ['1|2']);
+});
+
+test('beside :::, row names leave the number 1 to the first value', async (t) => {
+  const table = { kind: 'table', file: `${ground(t).root}/f` } as const;
+  writeFileSync(table.file, '"","n"\n"low",10\n');
+  const sources = sourcesOf([':::', 'x']);
+  const { items } = await look({ kind: 'combinations', table, sources, endsWithNul: false });
+  const columns = items[0]?.parameters?.map(({ name, value }) => `${name}=${value}`);
+  assert.deepEqual(columns, ['#=1', 'row=low', 'n=10', '1=x']);
 });
 
 const SHEET = [
