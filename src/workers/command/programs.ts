@@ -29,8 +29,10 @@ const WORDS_MAX = 1024;
 const WORD_BYTES_MAX = 4095;
 const SEPARATORS = /[\s;&|()<>'"`=]+/;
 const PROGRAM_NAME = /^\w[\w.+-]*$/;
-const OF_SHELL =
-  /^(?:cd|exit|export|set|unset|shift|read|eval|exec|for|case|esac|trap|wait|source|return|local|break|continue|command|umask|ulimit|pushd|popd|module)$/;
+const OF_SHELL: ReadonlySet<string> = new Set([
+  ...'cd exit export set unset shift read eval exec for case esac trap wait source'.split(' '),
+  ...'return local break continue command umask ulimit pushd popd module'.split(' '),
+]);
 export const SCRIPT_EXTENSION =
   /\.(?:sh|bash|zsh|py|r|pl|rb|[cm]?[jt]s|jl|lua|awk|tcl|php|jar|m)$/i;
 
@@ -109,7 +111,7 @@ const filesIn = async (
   for (const [word = ''] of commands.map(({ words }) => words))
     if (
       PROGRAM_NAME.test(word) &&
-      !OF_SHELL.test(word) &&
+      !OF_SHELL.has(word) &&
       !files.has(word) &&
       files.size < PROGRAMS_MAX
     )
@@ -118,8 +120,9 @@ const filesIn = async (
 };
 
 /**
- * Maps each word that names a program to its file, or to '' if PATH lacks it. A word that means another file in the environment
- * `afterSetup` gets a name of its own, so that nobody compares it with the file in the master's PATH.
+ * Maps each word that names a program to its file, or to '' if PATH lacks it. A word that means
+ * another file in the environment `afterSetup` gets a name of its own, so that nobody compares it
+ * with the file in the master's PATH.
  */
 export const programFiles = async (
   command: readonly string[],
