@@ -59,7 +59,7 @@ test('a job at three sizes, its keys, its end and the next run', { skip }, async
     assert.match(lines[0] ?? '', /^flockstep: run first: running/);
     assert.match(text, /\n\[#+-+\] 1 of 4 items, 1 failed/);
     assert.match(text, / 3\/4 +0 +1 +\d+ s +\d+ s {2}[0-2]\.txt\n/, 'what the host does');
-    assert.match(text, /evil\?\[2J\?\.txt +\d+ s .*exit status 3: no \?\[31mreason\?\]0;owned/);
+    assert.match(text, /evil\?\[2J\?\.txt +\d+ s .*exit status 3: no reason\?\]0;owned/);
     assert.match(lines[rows - 1] ?? '', /^q quit/);
     assert.ok(lines.every((line) => line.length <= columns));
   }
