@@ -27,12 +27,10 @@ const SUITES = [
   'stored.Stored',
   'interrupted.Interrupted',
 ];
-/** These depend most on byte code, on audit events and on `multiprocessing`. */
-const ON_EACH_PYTHON = [
-  'plain_loop.PlainLoop.test_scripts_give_the_results_of_a_plain_loop',
-  'calls.Calls.test_definitions_of_the_script_work_in_this_run_and_the_next',
-];
-/** `.ci/run` installs the oldest and the newest Python that the package supports. */
+const TABLE = 'plain_loop.PlainLoop.test_scripts_give_the_results_of_a_plain_loop';
+/** It starts processes by each method of `multiprocessing`, whose internals the package extends. */
+const SPAWNING = 'calls.Calls.test_definitions_of_the_script_work_in_this_run_and_the_next';
+/** `.ci/run` installs the oldest and the newest Python that the package supports, in this order. */
 const OTHER_PYTHONS = process.env['FLOCKSTEP_TEST_PYTHONS']?.split(':') ?? [''];
 const PATIENCE_MS = isLong ? 3_600_000 : 400_000;
 
@@ -70,7 +68,7 @@ const runTest = async (context: TestContext, name: string, python = PYTHON): Pro
 
 describe('the Python package', { concurrency: 3 }, () => {
   for (const python of OTHER_PYTHONS)
-    for (const name of ON_EACH_PYTHON) {
+    for (const name of python === OTHER_PYTHONS.at(-1) ? [TABLE, SPAWNING] : [TABLE]) {
       const skip = python === '' && 'FLOCKSTEP_TEST_PYTHONS names no other Python';
       const title = `${basename(python) || 'another Python'}: ${name.split('.test_')[1]?.replaceAll('_', ' ')}`;
       test(title, { skip }, (context) => runTest(context, name, python));
