@@ -11,7 +11,7 @@ import stat
 from collections.abc import Collection
 from typing import NamedTuple
 
-from ._file_stamp import ABSENT, UsedFile, fresh_status
+from ._file_stamp import ABSENT, UsedFile, fresh_status, size_and_time
 from ._store import Store, name_of
 
 # As DIRECTORY_NAMES_MAX in records/limits.ts.
@@ -55,14 +55,6 @@ def entries_below(path: str) -> Entries | None:
                 raise TooLarge
             folders += (f"{folder}{entry.name}/" for entry in listed if os.path.isdir(entry))
     return {name: stamp for name in names if (stamp := size_and_time(os.path.join(path, name)))}
-
-
-def size_and_time(path: str) -> tuple[int, int] | None:
-    try:
-        status = os.stat(path)
-    except OSError:
-        return None
-    return (status.st_size, status.st_mtime_ns) if stat.S_ISREG(status.st_mode) else None
 
 
 def digest_of_lines(lines: list[str]) -> str:

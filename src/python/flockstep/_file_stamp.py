@@ -95,6 +95,15 @@ def stamp_of(path: Any) -> str | None:
     return f"{status.st_size} {status.st_mtime_ns}" if stat.S_ISREG(status.st_mode) else None
 
 
+def size_and_time(path: str) -> tuple[int, int] | None:
+    """Like `stamp_of`, but an NFS client may answer from its cache."""
+    try:
+        status = os.stat(path)
+    except OSError:
+        return None
+    return (status.st_size, status.st_mtime_ns) if stat.S_ISREG(status.st_mode) else None
+
+
 def version_key(status: os.stat_result) -> tuple[int, ...]:
     """The live rule, for a cache of what was read from a file."""
     return (status.st_ino, status.st_size, status.st_mtime_ns, status.st_ctime_ns)
