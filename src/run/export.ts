@@ -443,6 +443,19 @@ class Export {
     });
   }
 
+  /** A changed file that the new result lacks would pass for a part of it, so each export names it. */
+  private noteLeftFiles(listed: ReadonlySet<string>): void {
+    const { tree, guard, written } = this;
+    const isLeft = (path: string): boolean => !listed.has(path) && tree.has(path);
+    for (const [key, entry] of written) {
+      const earlier = this.earlierThan(entry);
+      const changed = earlier.flatMap(({ paths }) => paths.filter((path) => guard.kept.has(path)));
+      const left = [...changed, ...earlier.flatMap((each) => each.left ?? [])].filter(isLeft);
+      for (const path of left) guard.kept.add(path);
+      if (left.length > 0 || entry.left !== undefined) written.set(key, { ...entry, left });
+    }
+  }
+
   /** Removes old files last: that also removes empty directories, which a running write may need. */
   async finish(): Promise<void> {
     const { tree, guard, written, fresh } = this;
@@ -466,6 +479,7 @@ class Export {
     for (const folder of new Set(gone.filter(isBegun).flatMap(({ paths }) => paths.map(dirname))))
       for (const path of tree.temporariesIn(folder)) if (!kept.has(path)) tree.remove(path);
     for (const path of gone.flatMap(everyPathOf)) if (!kept.has(path)) guard.remove(path);
+    this.noteLeftFiles(kept);
     for (const directories of fresh.values()) guard.putDirectories(directories);
     const entries = Array.from(written.values(), (entry) => this.withCheckTime(entry));
     await tree.put(MANIFEST, { bytes: manifestBytes(entries) });

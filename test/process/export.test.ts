@@ -143,6 +143,8 @@ test("an export keeps and names the user's files, whether it repairs, replaces o
     assert.equal(read(`a/${name}`), 'FIRST\n');
   assert.deepEqual(['a/short', 'a/both', 'a/plain'].map(read), ['my', 'second\n', 'second\n']);
   assert.deepEqual(fs.readdirSync(at('b')), ['old']);
+  fs.rmSync(at('a/short'));
+  assert.match(await call('results', '--current', '--export', 'ex'), /as they are: ex\/a\/old\n/);
 });
 
 test('the files of an interrupted export are named while they are outdated, and then removed', async (t) => {

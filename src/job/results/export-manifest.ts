@@ -27,6 +27,8 @@ export interface ManifestEntry {
   readonly withPickles?: boolean;
   /** The directories of {out}. */
   readonly directories?: readonly string[];
+  /** The files of earlier results that stay beside this one, because the user has changed them. */
+  readonly left?: readonly string[];
   /** A file that was modified since this time may be the user's. Default: the time of the note. */
   readonly uncheckedSinceMs?: number;
 }
@@ -58,6 +60,7 @@ const isManifestEntry = (value: unknown): value is ManifestEntry => {
     sizes = [],
     digests = [],
     directories = [],
+    left = [],
     uncheckedSinceMs = 0,
   } = (value ?? {}) as Record<string, unknown>;
   return (
@@ -65,6 +68,7 @@ const isManifestEntry = (value: unknown): value is ManifestEntry => {
     typeof uncheckedSinceMs === 'number' &&
     arePaths(paths) &&
     arePaths(directories) &&
+    arePaths(left) &&
     Array.isArray(digests) &&
     digests.every((digest) => typeof digest === 'string') &&
     Array.isArray(sizes) &&
