@@ -11,8 +11,9 @@
  *                       or the path that --with calls x
  *   {x/} {x//} …        the same parts of that parameter
  *
- * If no placeholder occurs, `{}` is appended, as xargs does, and after a file its values. Several values become separate
- * arguments where `{}` is a whole argument, and are joined by a space inside a longer one.
+ * If no placeholder occurs, `{}` is appended, as xargs does, and after a file its values. Several
+ * values become separate arguments where `{}` is a whole argument, and are joined by a space inside a
+ * longer one.
  *
  * Anything else in braces passes unchanged, as do braces after a dollar sign. A command that needs a
  * literal `{}` chooses another placeholder (-I). Replaced text is not scanned again, so a file

@@ -1,6 +1,6 @@
 /** Says whether a value is the path of a file, relative to the working directory. */
 import { lstatSync, type BigIntStats } from 'node:fs';
-import { freshStatus, stampOf } from '../fs/file-stamp.ts';
+import { stampOf } from '../fs/file-stamp.ts';
 import { lstatInput } from '../fs/input-calls.ts';
 import { errnoOf } from '../records/errors.ts';
 import { isOfFileSystem } from '../records/file-failure.ts';
@@ -9,10 +9,6 @@ import { bytesOfText } from '../words/bytes.ts';
 
 export const namedFileOf = (name: string, status: BigIntStats | null): NamedFile | null =>
   status?.isFile() === true ? { name, ...stampOf(status) } : null;
-
-/** The file as it is now, also if another host has just changed it. */
-export const namedFileNow = (name: string): NamedFile | null =>
-  namedFileOf(name, freshStatus(bytesOfText(name)));
 
 /**
  * Directories and dangling links count too. So does a name that a failing server cannot look up,

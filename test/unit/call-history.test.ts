@@ -1,13 +1,13 @@
 /** Whether a Python call gets its stored outcome or runs again, one ingredient at a time. */
 import assert from 'node:assert/strict';
-import { appendFileSync, writeFileSync } from 'node:fs';
+import { appendFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import type { Call } from '../../src/executor/call.ts';
 import { CallHistory } from '../../src/executor/history.ts';
 import { HOST_FAILED, Outcomes } from '../../src/executor/outcomes.ts';
 import type { FlagValues } from '../../src/options/flags.ts';
-import { namedFileNow } from '../../src/inputs/named-files.ts';
+import { namedFileOf } from '../../src/inputs/named-files.ts';
 import type { EndedItem } from '../../src/ledger/shard/follower.ts';
 import { ARGUMENTS, callKeyOf, FUNCTION } from '../../src/records/items/python-call.ts';
 import { temporaryDirectory } from '../support/fs.ts';
@@ -50,7 +50,7 @@ const chooseAfter = async (context: TestContext, status: EndedItem['status'], ch
   const output = temporaryDirectory(context);
   const input = join(output, 'input');
   writeFileSync(input, 'first');
-  const { bytes, modifiedNs } = namedFileNow(input)!;
+  const { bytes, modifiedNs } = namedFileOf(input, statSync(input, { bigint: true }))!;
   const line = JSON.stringify({ files: [[input, `${bytes} ${modifiedNs}`]], ...change.fields });
   if (change.isInputEdited) appendFileSync(input, ' and more');
   const exitStatus = change.exitStatus ?? (status === 'done' ? 0 : 1);

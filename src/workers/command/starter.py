@@ -78,7 +78,8 @@ def signals_to_reset() -> 'Sequence[int]':
 
 
 RESET_SIGNALS = signals_to_reset()
-FIRST_DIRECTORY = posix.open('/proc/self/cwd', posix.O_PATH)
+# The type stubs of posix lack O_PATH, which opens a directory that may not be read.
+FIRST_DIRECTORY = posix.open('/proc/self/cwd', getattr(posix, 'O_PATH'))
 
 
 def spawn(file: bytes, argv: 'Sequence[bytes]', environment: 'Dict[bytes, bytes]',
