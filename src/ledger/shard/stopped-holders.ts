@@ -1,6 +1,7 @@
 /** Finds the masters that were killed after they had been asked to stop, as in an eviction [P-136]. */
 import { PeerRegister, pollQuietly } from '../../members/peers.ts';
 import { isStopAnnounced } from '../../members/rules/register.ts';
+import { layout } from '../../records/layout.ts';
 import type { ShardState } from '../rules/ledger.ts';
 import type { LedgerPorts } from '../types.ts';
 
@@ -15,7 +16,11 @@ export const stoppedHolders = (
 ): string[] => {
   const holders = new Set([...state.leased].flatMap((item) => state.items.get(item)?.owner ?? []));
   for (const member of members) holders.delete(member);
+  if (holders.size === 0) return [];
+  // A name is read only after a listing, because a client remembers names that it has missed.
+  const listed = new Set(directory.listFresh(layout.registers));
   return [...holders].filter((incarnation) => {
+    if (!listed.has(`${incarnation}.json`)) return false;
     const register = new PeerRegister(directory, clock, incarnation);
     pollQuietly(register);
     return isStopAnnounced(register.frame);
