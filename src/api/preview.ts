@@ -231,7 +231,7 @@ const findChanges = async (
   const comparison = new PathComparison();
   const verdicts = await readVerdicts(ports, states, {
     ...round,
-    differing: comparison.differing,
+    ...comparison.port,
     declared: declaredByAttempts(round.rounds),
   });
   const store = realStore(ports, inputs.output, { streamBytesMax: options.outputBytesMax });

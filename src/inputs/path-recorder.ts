@@ -26,13 +26,12 @@ import {
   digestsOf,
   filesExcept,
   headOf,
+  remember,
   stateAt,
   type Listing,
   type PathState,
 } from './path-states.ts';
 
-/** Each may hold a listing. */
-const NAMES_REMEMBERED = 512;
 const CREATED_REMEMBERED = 65_536;
 /** Up to this many files in an item's own directory get entries, and more share one digest. */
 const OWN_FILES_MAX = 64;
@@ -56,7 +55,6 @@ export class PathRecorder {
   expire(): void {
     this.finder.expire();
     this.present.clear();
-    if (this.looks.size >= NAMES_REMEMBERED) this.looks.clear();
   }
 
   /** Await this before the command starts. */
@@ -117,11 +115,11 @@ export class PathRecorder {
   private look(path: NamedPath): Look {
     const { name } = path;
     const last = this.looks.get(name);
-    if (last !== undefined && this.present.has(name)) return last;
     // However many commands wait for a file, it occupies one thread.
-    const look = last?.then((state) => this.lookAgain(path, state)) ?? this.lookFirst(path);
+    const next = this.present.has(name) ? last : last?.then((state) => this.lookAgain(path, state));
+    const look = next ?? this.lookFirst(path);
     this.present.add(name);
-    this.looks.set(name, look);
+    remember(this.looks, name, look);
     return look;
   }
 

@@ -6,10 +6,12 @@
  */
 import { hash } from 'node:crypto';
 import { constants, type BigIntStats } from 'node:fs';
+import { resolve } from 'node:path';
 import { fileStatusOf, freshInputStatus, keyAcrossMounts, stampOf } from '../fs/file-stamp.ts';
 import { callsForInput } from '../fs/input-calls.ts';
 import { listEntries, yieldIfDue } from '../fs/listing.ts';
 import { closeWith, openWith } from '../fs/read.ts';
+import type { PathsNow } from '../ports/inputs.ts';
 import type { ComparedPath } from '../records/items/item.ts';
 import { matchesStamp } from '../records/items/stamp.ts';
 import { layout } from '../records/layout.ts';
@@ -27,6 +29,16 @@ const OF_JOB = /^\.flockstep(?:-dir|-stage)?$/;
 /** Programs and file systems change these while a directory is only read. */
 export const IGNORED =
   /^(?:__pycache__|\.(?:git|snapshots?|DS_Store|.+\.swp|(?:nfs|fuse_hidden)[0-9a-f]+))$/;
+
+/** Forgets the key that was used longest ago, so that a directory which all items name stays. */
+export const remember = <T>(known: Map<string, T>, key: string, value: T): void => {
+  known.delete(key);
+  known.set(key, value);
+  for (const oldest of known.keys()) {
+    if (known.size <= NAMES_REMEMBERED) return;
+    known.delete(oldest);
+  }
+};
 
 export type StatusOf = (path: Buffer) => Promise<BigIntStats | null>;
 
@@ -164,6 +176,10 @@ export class PathComparison {
     this.pathOf = pathOf;
   }
 
+  get port(): PathsNow {
+    return { differing: this.differing, absolute: (name) => resolve(this.pathOf(name)) };
+  }
+
   /** The entries that differ, and one like that of an absent path for each file that was added. */
   readonly differing = async (paths: readonly ComparedPath[]): Promise<ComparedPath[]> => {
     const found: ComparedPath[] = [];
@@ -183,7 +199,8 @@ export class PathComparison {
         // Without a path that it names an item could only fail, but its directory may lack a file.
         if (isListed && during === undefined && file !== undefined) found.push(path);
       } else if (file !== undefined) {
-        if (now.isFile() && (await fileDiffers(this.pathOf(name), file, now))) found.push(path);
+        const differs = now.isFile() && (await fileDiffers(this.pathOf(name), file, now));
+        if (differs || now.isDirectory()) found.push(path);
       } else if (now.isFile() || (now.isDirectory() && isOfEarlierRelease !== true))
         found.push(path);
     }
@@ -202,8 +219,7 @@ export class PathComparison {
       (directory === undefined
         ? freshInputStatus(bytesOfText(this.pathOf(name))).then((status) => status && { status })
         : stateAt(this.pathOf(name), freshInputStatus, (below) => !outputs.includes(below)));
-    if (this.states.size === NAMES_REMEMBERED) this.states.clear();
-    this.states.set(key, state);
+    remember(this.states, key, state);
     return state;
   }
 

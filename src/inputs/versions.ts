@@ -80,7 +80,7 @@ export const realVersions = (
     },
     forget: () => (made = undefined),
     beginFiles,
-    compare: () => new PathComparison(),
+    compare: () => new PathComparison().port,
     faultOfMade,
     namesFile: paths.namesFile,
   };

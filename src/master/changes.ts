@@ -123,6 +123,7 @@ export class Changes {
         rounds,
         programs: this.afterSetup,
         declared: declaredByAttempts(rounds),
+        ...ports.versions.compare(),
         differing: async () => [],
       };
       const own = await readVerdicts(ports, ledger.states(), comparison);
@@ -198,7 +199,7 @@ export class Changes {
     this.earlier = await readVerdicts(ports, ledger.states(), {
       rounds,
       declared: declaredByAttempts(rounds),
-      differing: ports.versions.compare().differing,
+      ...ports.versions.compare(),
       programs: this.afterSetup,
       until: this.until,
       onAttempt: ledger.owners.rank === 0 ? this.missing?.note : undefined,

@@ -302,6 +302,8 @@ export interface Neighbour {
 export interface PathsNow {
   /** The entries that differ, and one like that of an absent path for each file that was added. */
   readonly differing: (paths: readonly ComparedPath[]) => Promise<ComparedPath[]>;
+  /** One spelling for a recorded or declared path. */
+  readonly absolute: (name: string) => string;
 }
 
 /** The programs of the command and the files that values name, on this host. */

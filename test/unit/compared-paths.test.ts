@@ -1,14 +1,14 @@
 /** Which paths a command names, and which changes of them make an item outdated or put it in doubt. */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
-import { dirname } from 'node:path';
+import { dirname, resolve } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { fileWordsOf } from '../../src/command/file-words.ts';
 import type { CommandSource } from '../../src/command/template.ts';
 import { FileFinder } from '../../src/inputs/file-finder.ts';
 import { PathRecorder } from '../../src/inputs/path-recorder.ts';
 import { PathComparison } from '../../src/inputs/path-states.ts';
-import { PathRule } from '../../src/ledger/rules/versions.ts';
+import { PathRule, withDeclared } from '../../src/ledger/rules/versions.ts';
 import type { AttemptResult, ComparedPath } from '../../src/records/items/item.ts';
 import { pathsOf } from '../../src/records/legacy/named-files.ts';
 import { DIRECTORY_NAMES_MAX } from '../../src/records/limits.ts';
@@ -193,6 +193,51 @@ test('a directory with too many names is said to be unlisted', async (t) => {
   for (let at = 0; at <= DIRECTORY_NAMES_MAX; at += 1) fs.writeFileSync(`db/${at}`, '');
   await run('a');
   assert.equal(await verdicts(), 'a unlisted db');
+});
+
+test('a directory that all items name is looked up once, however many other paths they name', async (t) => {
+  const { run, last } = jobOf(t, 'x', 'db');
+  edit('db/x');
+  const { mock } = t.mock.method(FileFinder.prototype, 'exists');
+  for (let at = 0; at < 600; at += 1) await run(`${at}.fq`);
+  assert.equal(mock.calls.filter((call) => call.arguments[0] === 'db').length, 1);
+  const { differing } = new PathComparison();
+  for (const paths of last.values()) {
+    assert.deepEqual(await differing(paths), []);
+    // A second listing would show this.
+    edit('db/x');
+  }
+});
+
+test('a write to a common directory casts no doubt on the attempts of a later round', () => {
+  const rule = new PathRule();
+  const read = { name: 'db', directory: {} };
+  rule.noteWrites([{ ...read, during: 'changed' }], [], 2);
+  assert.deepEqual(
+    [1, 2, 3].map((round) => rule.judge(read, true, round)),
+    ['doubted', 'doubted', 'edited'],
+  );
+});
+
+test('a declaration ends a doubt however either path is spelled', () => {
+  const { absolute } = new PathComparison().port;
+  const paths = ['log', resolve('log'), 'other'].map((name) => ({
+    name,
+    during: 'changed' as const,
+  }));
+  assert.deepEqual(
+    withDeclared(paths, [absolute('./log')], absolute).map(({ during }) => during),
+    ['created', 'created', 'changed'],
+  );
+});
+
+test('a file that has become a directory has changed', async (t) => {
+  const { run, verdicts } = jobOf(t, 'x', 'ref');
+  edit('ref');
+  await run('a');
+  fs.rmSync('ref');
+  edit('ref/x');
+  assert.equal(await verdicts(), 'a edited ref');
 });
 
 test('quick commands share the looks at a common file, and look anew after an edit', async (t) => {

@@ -58,7 +58,7 @@ test('quick commands share one look, which comes after their end', async () => {
         paths: async () => [{ name: 'a', file: { bytes: looks, modifiedNs: atEnd } }],
       };
     },
-    compare: () => ({ differing: async () => [] }),
+    compare: () => ({ differing: async () => [], absolute: (name) => name }),
     faultOfMade: () => Promise.resolve(null),
     namesFile: () => false,
   };

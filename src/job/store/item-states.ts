@@ -124,7 +124,7 @@ export const readItemStates = async (
   const verdicts = await readVerdicts(ports, states, {
     rounds,
     declared: declaredByAttempts(rounds),
-    differing: new PathComparison(pathOf).differing,
+    ...new PathComparison(pathOf).port,
   });
   for (const call of await readCallVerdicts(output, states)) verdicts.set(...call);
   const losses = await findLosses(job, states, { output, extendsIndex, rounds, pathOf });

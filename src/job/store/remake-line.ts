@@ -3,8 +3,10 @@ import { shellLine } from '../../command/expansion.ts';
 import type { Loss } from '../../ports/store.ts';
 import { workingDirectory } from '../../process/raw-bytes.ts';
 import { printable } from '../../words/words.ts';
+import { placeOfJob } from '../locate.ts';
 import type { JobReader } from '../open.ts';
 import { readStoredLine } from '../stored-line.ts';
+import { hasCalls } from './call-files.ts';
 
 /** With more, the advice would not fit into the reason of a failure. */
 const LINE_CHARACTERS_MAX = 300;
@@ -23,6 +25,9 @@ const lineOf = ({ directory, view }: JobReader, rerun: string): string | null =>
 export const remakeAdvice = (job: JobReader | null, name: string, state: Loss['state']): string => {
   if (job === null) return `run all of ${name} anew`;
   const rerun = state === 'freed' ? 'all' : 'changed';
+  const { output } = placeOfJob(job.directory.root);
+  if (output !== null && hasCalls(output))
+    return `run the Python script of ${name} with rerun="${rerun}"`;
   const line = lineOf(job, rerun);
   return line === null ? `repeat the line that ran ${name} with --rerun ${rerun}` : `run: ${line}`;
 };

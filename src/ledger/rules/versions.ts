@@ -25,15 +25,17 @@ export interface Verdict extends Partial<Doubts> {
 /** The verdict on each item. */
 export type Verdicts = ReadonlyMap<string, Verdict>;
 
-/** The paths as they would have been recorded if the line had declared these, which it does now. */
+/** The paths as they would have been recorded if the line had declared these absolute ones, which it does now. */
 export const withDeclared = (
   paths: readonly ComparedPath[],
   declared: readonly string[],
+  absolute: (name: string) => string,
 ): readonly ComparedPath[] =>
   paths.map((path) => {
     const { name, place } = path;
     const isOutput = (each: string): boolean =>
-      isAtOrBelow(name, each) || (place === undefined && isAtOrBelow(each, name));
+      isAtOrBelow(absolute(name), each) ||
+      (place === undefined && isAtOrBelow(each, absolute(name)));
     if (!declared.some(isOutput)) return path;
     return { name, ...(place !== undefined && { place }), during: 'created' };
   });
@@ -47,12 +49,18 @@ export class PathRule {
   /** Those among them that are still as such an attempt has left them. */
   private readonly asLeft = new Set<string>();
   private readonly placesLeftAlone = new Set<string>();
+  /** The last round in which such an attempt has written to each directory. */
+  private readonly writtenInRound = new Map<string, number>();
 
   /** False while no path has changed under a command, so that `noteReads` would decide nothing. */
   needsReads = false;
 
   /** `differing` is null if the item has had a later attempt, or has run another command. */
-  noteWrites(paths: readonly ComparedPath[], differing: readonly ComparedPath[] | null): void {
+  noteWrites(
+    paths: readonly ComparedPath[],
+    differing: readonly ComparedPath[] | null,
+    round = 0,
+  ): void {
     for (const path of paths) {
       const { name, during, place } = path;
       if (during === 'created') this.created.add(name);
@@ -61,6 +69,8 @@ export class PathRule {
       if (during === 'changed' && !differing.includes(path)) this.asLeft.add(name);
       this.needsReads ||= during === 'changed';
       this.written.set(name, null);
+      if (path.directory !== undefined)
+        this.writtenInRound.set(name, Math.max(this.writtenInRound.get(name) ?? 0, round));
     }
   }
 
@@ -76,8 +86,8 @@ export class PathRule {
     }
   }
 
-  /** Null if the path is as it was, or is output. */
-  judge(path: ComparedPath, differs: boolean): keyof Doubts | 'edited' | null {
+  /** Null if the path is as it was, or is output. `round` is that of its attempt. */
+  judge(path: ComparedPath, differs: boolean, round = 0): keyof Doubts | 'edited' | null {
     const { name, during, place, directory } = path;
     const namers = this.written.get(name);
     const isWritten = namers !== undefined;
@@ -86,8 +96,10 @@ export class PathRule {
     if (directory !== undefined) {
       if (isWritten && !isOwn && this.isCreated(name)) return null;
       if (directory.unlisted === true) return this.isCreated(name) ? null : 'unlisted';
+      // The writer may be an item that no run names any more, which `--rerun all` does not repeat.
+      const isWrittenSince = round <= (this.writtenInRound.get(name) ?? -1);
       // The files that have changed in the directory of an item have entries of their own.
-      if (isWritten && !isOwn) return differs || place === undefined ? 'doubted' : null;
+      if (isWrittenSince && !isOwn) return differs || place === undefined ? 'doubted' : null;
       return differs ? 'edited' : null;
     }
     const isNew = path.file === undefined && during === undefined;

@@ -14,7 +14,7 @@ import { upgradeRounds } from '../../records/legacy/rounds.ts';
 import type { AttemptResult, ComparedPath } from '../../records/items/item.ts';
 import type { Program } from '../../records/record-kinds.ts';
 import { escapeRawBytes } from '../../words/bytes.ts';
-import { isAtOrBelow, tidy } from '../../words/paths.ts';
+import { isAtOrBelow } from '../../words/paths.ts';
 import { searchEnded, type FoundEnding } from '../ended-items.ts';
 import type { ShardState } from '../rules/ledger.ts';
 import type { RoundRequest } from '../rules/rounds.ts';
@@ -93,6 +93,7 @@ export const visitEndings = async (
 /** An attempt whose verdict needs what the others have recorded. */
 interface Open extends Verdict {
   readonly isDone: boolean;
+  readonly round: number;
   readonly differing: readonly ComparedPath[];
   /** The other paths that the rule may have something to say about. */
   readonly same: readonly ComparedPath[];
@@ -104,7 +105,7 @@ const verdictOn = (rule: PathRule, { token, isDone, differing, same, ...open }: 
     Set<string>
   >;
   for (const path of [...differing, ...same]) {
-    const kind = rule.judge(path, differing.includes(path));
+    const kind = rule.judge(path, differing.includes(path), open.round);
     if (kind === 'edited' || (kind !== null && isDone)) names[kind].add(escapeRawBytes(path.name));
   }
   const { edited, doubted, unlisted } = names;
@@ -137,12 +138,13 @@ export const readVerdicts = async (
     const round = roundOf(found);
     await now.onAttempt?.(found, recorded);
     if (round === null) return rule.noteWrites(recorded, null);
-    const declared = now.declared?.(result, item).map(({ path }) => tidy(path)) ?? [];
-    const paths = withDeclared(recorded, declared);
+    const declared = now.declared?.(result, item).map(({ path }) => now.absolute(path)) ?? [];
+    const paths = withDeclared(recorded, declared, now.absolute);
     const differing = (await now.differing(paths)).filter(
-      ({ name }) => !declared.some((path) => isAtOrBelow(name, path)),
+      ({ name }) => !declared.some((path) => isAtOrBelow(now.absolute(name), path)),
     );
-    rule.noteWrites(paths, differing);
+    const { round: number = 0, phase } = found.state ?? {};
+    rule.noteWrites(paths, differing, number);
     const edited = editedPrograms([...round.programs, ...(result.programs ?? [])], programs)
       .concat(result.inputChanged === true ? [result.name ?? 'an input'] : [])
       .map((name) => escapeRawBytes(name));
@@ -154,7 +156,7 @@ export const readVerdicts = async (
         !differing.includes(path),
     );
     if (differing.length + same.length > 0)
-      open.set(item, { token, edited, differing, same, isDone: found.state?.phase !== 'failed' });
+      open.set(item, { token, edited, differing, same, round: number, isDone: phase !== 'failed' });
   };
   const batch: Promise<void>[] = [];
   await visitEndings(ports, states, until, async (...given) => {
