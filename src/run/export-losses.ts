@@ -28,6 +28,7 @@ export class ExportLosses {
   private readonly dir: string | null;
   /** Whether a result is of an item that the advised line does not run. */
   private hasUnnamed = false;
+  private hasCurrent = false;
   private opened: Promise<JobReader | null> | undefined;
 
   constructor(
@@ -77,6 +78,7 @@ export class ExportLosses {
 
   note({ name, item, status, current }: ItemResult, loss: Loss): void {
     if (status === 'failed' || !current) this.hasUnnamed = true;
+    this.hasCurrent ||= current;
     this.found.push({ name: name ?? item, loss });
   }
 
@@ -113,6 +115,7 @@ export class ExportLosses {
       lines.push(
         '--done --current leaves out the failed items, and those that the last run did not name',
       );
+    if (!this.hasCurrent) return lines;
     const state = found.some(({ loss }) => loss.state === 'freed') ? 'freed' : 'lost';
     const advice = remakeAdvice(job, 'the job', state);
     return [...lines, `to remake ${found.length === 1 ? 'it' : 'them'}, ${advice}`];

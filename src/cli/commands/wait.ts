@@ -2,7 +2,9 @@
 import { awaitEnd } from '../../api/status/wait.ts';
 import { placeOfJob, type JobPlace } from '../../job/locate.ts';
 import { findJob } from '../../job/open.ts';
+import { hasCalls } from '../../job/store/call-files.ts';
 import { readLostText } from '../../job/store/item-states.ts';
+import { remakeAdvice } from '../../job/store/remake-line.ts';
 import { withLostRemedy } from '../../ledger/selection/lost-items.ts';
 import { isFlockstepError } from '../../records/errors.ts';
 import { campaignLines, findingsHint } from '../../text/campaign.ts';
@@ -19,7 +21,9 @@ const warnOfLosses = async ({ dir, output }: JobPlace): Promise<void> => {
   try {
     const job = await findJob(dir);
     const text = job?.hasLedger() === true ? await readLostText(job, output) : null;
-    if (text !== null) printWarning(withLostRemedy(text));
+    if (text === null) return;
+    const advice = output !== null && hasCalls(output) && remakeAdvice(job, 'the job', 'lost');
+    printWarning(advice ? `${text}; ${advice}` : withLostRemedy(text));
   } catch (error) {
     if (!isFlockstepError(error)) throw error;
     printWarning(`the results could not be checked for losses: ${error.message}`);

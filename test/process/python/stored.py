@@ -96,7 +96,9 @@ class Stored(unittest.TestCase):
         self.assertEqual(job.results()[-1]["result"], "<50000 bytes>")
         self.assertRaisesRegex(flockstep.FlockstepError, "damaged", job.results, unpickle=True)
         os.rename(f"{file}.damaged", file)
-        self.assertRegex(refused("results", "--export=y"), "large.* is lost, and not exported")
+        said = refused("results", "--export=y")
+        self.assertRegex(said, "large.* is lost, and not exported")
+        self.assertIn('run the Python script of the job with rerun="changed"', said)
         for each in inputs:
             content = pathlib.Path(each).read_bytes()
             if b"getpid" in content or bytes(5000) in content or b"large" in content:
