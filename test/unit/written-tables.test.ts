@@ -23,6 +23,8 @@ test('the row names of R and pandas are the first value, however they are writte
   }
   const named = await table('count\tlength\ngeneA\t1\t2\ngeneB\t3\t4\n');
   assert.deepEqual(named.rows, ['geneA|1|2', 'geneB|3|4']);
+  for (const text of ['"","n"\n"low",1\n"high",2\n', '"n"\n"low" 1\n"high" 2\n'])
+    assert.deepEqual((await table(text)).rows, ['low|1', 'high|2'], text);
   assert.doesNotMatch(named.remarks.join(), /row numbers/);
   assert.deepEqual((await table('"x"\n"1" "say \\"a\\""\n')).rows, ['1|say "a"']);
 });
@@ -62,7 +64,19 @@ test('of a sample sheet, the section with the command’s columns runs', async (
   assert.deepEqual(either.rows, lanes);
   assert.match(either.remarks.join(), /\[Convert_Data\] is read.*\[Cloud_Data\].*--header-line 13/);
   await assert.rejects(table('[A]\nx,y\n[B]\nz,w\n'), failsWith('E_USAGE', /which section/));
-  assert.deepEqual((await table('tag\n[a]\nb\n[c]\n')).rows, ['[a]', 'b', '[c]']);
+});
+
+test('values and names in brackets make no sample sheet of an ordinary table', async (t) => {
+  const { table } = ground(t);
+  for (const header of ['tag', '[x]'])
+    for (const rows of [
+      ['[a]', 'b', '[c]'],
+      ['a', '[Data]', 'b', '[c]'],
+    ])
+      assert.deepEqual((await table([header, ...rows].join('\n'))).rows, rows, header);
+  const wide = await table('name,n\na,1\n[Data],\nb,2\n[c],\n', ['{name}']);
+  assert.deepEqual(wide.rows, ['a|1', '[Data]|', 'b|2', '[c]|']);
+  assert.deepEqual((await table('[Reads]\n151\n[Data]\nID\ns1\n', ['{ID}'])).rows, ['s1']);
 });
 
 test('rows with long values keep their names when they are reordered', async (t) => {

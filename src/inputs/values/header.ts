@@ -121,6 +121,14 @@ const isBesideRowNumbers = (rows: readonly Row[]): boolean =>
   rows[0]?.cells.length === 2 &&
   rows.every(({ cells: [first = ''] }, at) => (at === 0 ? first === '' : /^\d+$/.test(first)));
 
+/** Nor is one name beside row names, if the row below it has values. */
+const isBesideRowNames = ({ above: [top, other], row, below }: Split): boolean =>
+  other === undefined &&
+  top?.cells.length === 2 &&
+  top.cells[0] === '' &&
+  [row, ...below].every(({ cells }) => cells.length === 2 && cells[0] !== '') &&
+  valueIn(row, below) !== undefined;
+
 const indexOfHeader = (rows: readonly Row[], isNamed: (row: Row) => boolean): number => {
   if (isBesideRowNumbers(rows)) return 0;
   const wide = rows.findIndex((row) => !isComment(row) && countOf(row) > 1);
@@ -134,6 +142,7 @@ const indexOfHeader = (rows: readonly Row[], isNamed: (row: Row) => boolean): nu
   const split = { above, row, below: rows.slice(at + 1, at + 1 + ROWS_COMPARED) };
   const comment = above.findLast((each) => isComment(each) && widthOf(each) >= widthOf(row));
   if (comment !== undefined) return commentedHeader(comment, split);
+  if (isBesideRowNames(split)) return 0;
   checkTitles(split);
   return at;
 };

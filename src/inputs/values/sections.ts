@@ -48,14 +48,13 @@ const partsOf = (all: readonly Row[]): Part[] => {
   }));
 };
 
+const namedIn = (row: Row | undefined, words: ReadonlySet<string>): number =>
+  row?.cells.filter((cell) => words.has(cell.trim())).length ?? 0;
+
 /** Those with the most of the command's columns, and among them those whose title promises samples. */
-const likeliest = (parts: readonly Part[], command: readonly string[]): Part[] => {
-  const words = new Set(columnWords(command));
+const likeliest = (parts: readonly Part[], words: ReadonlySet<string>): Part[] => {
   const scoreOf = ({ title, head }: Part): number =>
-    head === undefined
-      ? 0
-      : 2 * head.cells.filter((cell) => words.has(cell.trim())).length +
-        Number(/(?:data|samples)\]$/i.test(title));
+    head === undefined ? 0 : 2 * namedIn(head, words) + Number(/(?:data|samples)\]$/i.test(title));
   const best = parts.reduce((most, part) => Math.max(most, scoreOf(part)), 1);
   return parts.filter((part) => scoreOf(part) === best);
 };
@@ -69,9 +68,16 @@ export const findSection = (
   const parts = partsOf(rows);
   const [first, second] = parts;
   if (first === undefined || second === undefined) return null;
+  const words = new Set(columnWords(command));
+  // A list of one column may have values in brackets, and so may a table whose header comes first.
+  const isList = parts.every(
+    ({ head }) => head === undefined || (countOf(head) === 1 && namedIn(head, words) === 0),
+  );
+  const top = rows.find((row) => !isComment(row));
+  if (isList || (headerLine === undefined && namedIn(top, words) > 0)) return null;
   const [part, other] =
     headerLine === undefined
-      ? likeliest(parts, command)
+      ? likeliest(parts, words)
       : parts.filter(({ line, endLine }) => line < headerLine && headerLine < endLine);
   if (part === undefined && headerLine !== undefined) return null;
   if (part === undefined)

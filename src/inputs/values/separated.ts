@@ -161,7 +161,7 @@ const startOf = (text: string, line: number): number => {
  * R writes no name above its row names, so each row has one value more than the header. Adds the
  * empty name that `write.csv` would have written. Without quotes, a surplus comma may be a decimal one.
  */
-const withRowNames = (rows: Row[], isLikeR: boolean): Row[] => {
+const withRowNames = (rows: Row[], isLikeR: boolean, isSpaced: boolean): Row[] => {
   const at = rows.findIndex((row) => !isComment(row));
   const header = rows[at];
   if (!isLikeR || header === undefined || header.cells.some(isEmpty)) return rows;
@@ -171,7 +171,7 @@ const withRowNames = (rows: Row[], isLikeR: boolean): Row[] => {
   const names = new Set(below.map(([name]) => name));
   // Rows may end with a separator, and a single cell may be a title.
   const isFull = 2 * below.filter((cells) => !isEmpty(cells.at(-1) ?? '')).length > below.length;
-  const isTitle = width === 2 && below.some(([name = '']) => !/^\d+$/.test(name));
+  const isTitle = !isSpaced && width === 2 && below.some(([name = '']) => !/^\d+$/.test(name));
   if (!isFull || isTitle || names.size < below.length || names.has('')) return rows;
   return rows.with(at, { line: header.line, cells: ['', ...header.cells] });
 };
@@ -203,5 +203,5 @@ export const splitRows = (
   const rows = Array.from(splitter.rows(), ({ row, wrong }) =>
     wrong === null ? row : refuseLine(row.line, wrong),
   );
-  return withRowNames(rows, hasHeader && (separator === '\t' || /^".*\r?\n"/.test(body)));
+  return withRowNames(rows, hasHeader && (separator === '\t' || /^".*\r?\n"/.test(body)), isSpaced);
 };
