@@ -141,3 +141,18 @@ test('without --makes, a run names the outputs that are gone or of another conte
   assert.deepEqual(await ranBy(shell, `${line} --makes made/{/}`, script), ['deleted', 'restored']);
   assert.equal(treeOf(shell, 'made')['restored'], 'first');
 });
+
+test('each value of a file has its own path, which is made again if lost', async (context) => {
+  const shell = new Shell(context);
+  shell.write('in/a.txt', 'one');
+  const line = 'run --input in --rerun changed --makes ran --makes made/{rel.}-{1}';
+  const words = [line, 'echo {rel} {1} >>ran; cat {} >made/{rel.}-{1}', ':::', '1', '2'] as const;
+  assert.deepEqual(await ranBy(shell, ...words), ['a.txt 1', 'a.txt 2']);
+  shell.remove('made/a-2');
+  assert.deepEqual(await ranBy(shell, ...words), ['a.txt 2']);
+  for (const text of ['two', 'one']) {
+    shell.write('in/a.txt', text);
+    assert.deepEqual(await ranBy(shell, ...words), ['a.txt 1', 'a.txt 2']);
+    assert.deepEqual(treeOf(shell, 'made'), { 'a-1': text, 'a-2': text });
+  }
+});
