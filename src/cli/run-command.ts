@@ -2,6 +2,7 @@
  * Parses the command line and runs the command. The build bundles this module with all commands
  * into one file (bundle.mjs).
  */
+import { withMeaningOfGroups } from '../api/passed-groups.ts';
 import { add, cancel, pauseOrResume, stop } from './steering/commands.ts';
 import { agent } from './commands/agent.ts';
 import { completion } from './commands/completion.ts';
@@ -124,10 +125,11 @@ const codeOf = async (words: readonly string[]): Promise<number> => {
       await printData(helpFor(result, terminalColumns('stdout')));
       return 0;
     }
-    const { parsed } = result;
-    if (NEEDS_LINUX.test(parsed.command.name)) requireLinux();
+    if (NEEDS_LINUX.test(result.parsed.command.name)) requireLinux();
+    const { parsed, warnings: ofGroups } = await withMeaningOfGroups(result.parsed);
     if (process.pid === 1 && startsRun(parsed)) printWarning(NO_INIT);
     const warnings = [
+      ...ofGroups,
       ...unusedOptions(parsed),
       ...placeholderWarnings(parsed),
       ...workdirWarnings(parsed),

@@ -11,6 +11,9 @@ export interface Multiplied {
   readonly added: readonly string[];
 }
 
+export const HOW_TO_PASS =
+  "to pass ::: on to the command, write the whole of it as sh -c '… ::: …'";
+
 /** No argument has a NUL character. */
 const markOf = (column: string): string => `\0${column}\0`;
 
@@ -47,10 +50,12 @@ export const noticeOfUnnamed = (
   const isPassed = 'argv' in expansion && expansion.argv.join().includes(markOf(column));
   const isNumbered = /^\d+$/.test(column);
   const lack = `the command has no ${others === 'results' && isNumbered ? 'placeholder' : `{${column}}`} for the values of :::`;
+  // Such a line may be meant for a script that hands its arguments to GNU parallel.
+  const other = others === 'results' || !isNumbered ? '' : `; ${HOW_TO_PASS}`;
   if (isPassed) {
     const before = others === 'files' ? 'the path' : 'the other values of the item';
-    return { text: `${lack}, so it gets them after ${before}`, isPassed };
+    return { text: `${lack}, so it gets them after ${before}${other}`, isPassed };
   }
   const how = isNumbered ? 'does not get them' : `gets them only as the variable ${column}`;
-  return { text: `${lack}, so it runs once for each of them, but ${how}`, isPassed };
+  return { text: `${lack}, so it runs once for each of them, but ${how}${other}`, isPassed };
 };

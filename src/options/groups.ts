@@ -5,16 +5,20 @@ import type { Parsed } from './parse.ts';
 import { isExploring } from './unused.ts';
 
 /** Also behind a wrapper such as `env`, and in the script of a shell. */
-const GNU_PARALLEL = /(?:^|[\s/;&|(])(?:(?:env_)?parallel|parset|sem)(?:\s|$)/;
+export const GNU_PARALLEL = /(?:^|[\s/;&|(])(?:(?:env_)?parallel|parset|sem)(?:\s|$)/;
 
-/** Whether the command is GNU parallel and the items come from elsewhere, so that `:::` is its own. */
-export const leavesGroupsToCommand = ({ values, operands }: Parsed): boolean => {
-  const at = beginOfSources(operands);
+/** Whether the items come from elsewhere, so that `:::` may be meant for the command. */
+export const mayLeaveGroups = ({ values }: Parsed): boolean =>
+  values.header === undefined &&
+  (values.input ?? values.table ?? values['each-line']) !== undefined;
+
+/** Whether the command is GNU parallel, so that `:::` is its own. */
+export const leavesGroupsToCommand = (parsed: Parsed): boolean => {
+  const at = beginOfSources(parsed.operands);
   return (
     at >= 0 &&
-    values.header === undefined &&
-    (values.input ?? values.table ?? values['each-line']) !== undefined &&
-    operands.slice(0, at).some((word) => GNU_PARALLEL.test(word))
+    mayLeaveGroups(parsed) &&
+    parsed.operands.slice(0, at).some((word) => GNU_PARALLEL.test(word))
   );
 };
 
@@ -23,7 +27,10 @@ export const splitOperands = (
 ): { command: readonly string[]; combinations: readonly string[] } => {
   const { operands, command } = parsed;
   const at = beginOfSources(operands);
-  return at < 0 || command.name === 'agent' || leavesGroupsToCommand(parsed)
+  return at < 0 ||
+    command.name === 'agent' ||
+    parsed.leavesGroups === true ||
+    leavesGroupsToCommand(parsed)
     ? { command: operands, combinations: [] }
     : { command: operands.slice(0, at), combinations: operands.slice(at) };
 };

@@ -19,6 +19,8 @@ export interface Parsed extends JobSpec {
   readonly typed: ReadonlySet<FlagName>;
   /** The flags that were typed with several values, of which only the last counts. */
   readonly repeated: ReadonlySet<FlagName>;
+  /** The job has run these operands whole as its command, `:::` included. */
+  readonly leavesGroups?: true;
 }
 
 export type Parse = HelpOrVersion | { readonly kind: 'command'; readonly parsed: Parsed };

@@ -8,6 +8,7 @@ import {
 } from '../api/job/inputs.ts';
 import { OPEN_OPTIONS, openJob } from '../api/job/open.ts';
 import type { Job, SubmitOptions } from '../api/job/types.ts';
+import { withMeaningOfGroups } from '../api/passed-groups.ts';
 import { exactEnvironment } from '../process/raw-bytes.ts';
 import { FlockstepError, isFlockstepError, messageOf, refuseUsage } from '../records/errors.ts';
 import { printable } from '../words/words.ts';
@@ -62,11 +63,13 @@ const specOf = (options: SubmitOptions, { paths, values }: GivenSources): JobSpe
 export const submit = async (options: SubmitOptions): Promise<Job> => {
   checkOptionNames(options, OPTIONS);
   const sources = sourcesOf(options);
-  const parsed = readSpec('submit', specOf(options, sources), exactEnvironment());
+  const { parsed, warnings } = await withMeaningOfGroups(
+    readSpec('submit', specOf(options, sources), exactEnvironment()),
+  );
   if (parsed.values['dry-run'] === true)
     refuseUsage('FLOCKSTEP_DRY_RUN is set, so nothing is submitted');
   const output = resolve(options.output);
-  const lines = unusedOptions(parsed).map((text) => `warning: ${text}`);
+  const lines = [...warnings, ...unusedOptions(parsed)].map((text) => `warning: ${text}`);
   const warn = (text: string): void => void lines.push(text);
   try {
     await submitOrder(await orderOf(parsed, { warn, standardInput: sources.list }));

@@ -1145,6 +1145,21 @@ export const MUTANTS: readonly Mutant[] = [
     pattern: /unless GNU parallel gets it/,
   },
   {
+    name: 'older-job-loses-its-groups',
+    file: 'api/passed-groups.ts',
+    text: 'round.sha256 === sha256',
+    replacement: 'false',
+    tests: ['unit/multiplied-sources'],
+    pattern: /goes on doing so/,
+  },
+  {
+    name: 'list-with-brackets-is-a-sample-sheet',
+    file: 'inputs/values/sections.ts',
+    text: 'if (isList ||',
+    replacement: 'if (false ||',
+    tests: ['unit/written-tables'],
+  },
+  {
     name: 'later-sections-run-as-rows',
     file: 'inputs/values/sections.ts',
     text: 'endLine: part.endLine',

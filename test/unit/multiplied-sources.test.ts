@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
+import { openHost, runMaster } from '../../src/index.ts';
 import { RealCorpus } from '../../src/inputs/corpus.ts';
 import { inputSources } from '../../src/inputs/files/source.ts';
 import { Values } from '../../src/inputs/values/value-inputs.ts';
@@ -17,6 +18,7 @@ const FILES = {
   'named.csv': '"","n"\n"low",10\n',
   'pairs.tsv': 'x\ty\n1\t2\n3\n',
   lines: 'p\nq\n',
+  wrapper: '# Two at once.\nexec parallel -j2 "$@"\n',
   'in/a b.txt': 'a',
 };
 
@@ -60,13 +62,14 @@ test('each row, line or file runs with each combination', async (t) => {
 test('the run says what becomes of values and placeholders that do not meet', async (t) => {
   const dryRun = ground(t);
   const expected: [line: string, first: string, said: RegExp][] = [
-    ['--input in -- echo ::: x', "echo 'in/a b.txt' x", /no \{1\}.* after the path/],
+    ['--input in -- echo ::: x', "echo 'in/a b.txt' x", /no \{1\}.* after the path.* sh -c /],
     ['--each-line lines -- echo {} ::: x', 'echo p x', /no \{2\}.* after the other values/],
     ['--quiet --table grid.csv -- echo {n} ::: x', 'echo 10', /no \{1\}.* does not get them/],
     ['--input in --header : -- echo {/} ::: s x', "echo 'a b.txt'", /only as the variable s/],
     ['-- echo {rate} {} ::: x', "echo '{rate}' x", /\{rate\} stays as it is; with --header :/],
     ['--input in -- echo {1} {2} ::: x', "echo x '{2}'", /\{2\} stays as it is/],
     ['--each-line lines -- echo parallel {} ::: x', 'echo parallel p ::: x', /GNU parallel/],
+    ['--input in -- sh wrapper {1} ::: x', 'sh wrapper x', /wrapper seems to start GNU.* sh -c /],
   ];
   for (const [line, first, said] of expected) {
     const { lines, stderr } = await dryRun(line);
@@ -159,4 +162,21 @@ test('a file that is edited before its turn becomes the item that the next scan 
   const { name, origin, key } = opened.changed;
   assert.deepEqual([name, origin, key], ['f y', before.origin, after?.key]);
   assert.notEqual(key, before.key);
+});
+
+test('a job that has passed ::: on to its command goes on doing so', async (t) => {
+  const cwd = temporaryDirectory(t);
+  mkdirSync(join(cwd, 'in'));
+  writeFileSync(join(cwd, 'in/p'), 'p');
+  // The library passes every word on, as the command line of older releases did.
+  const words = ['echo', '{/}', ':::', 'x', 'y'];
+  const host = { input: join(cwd, 'in'), output: join(cwd, 'out'), create: true };
+  const options = { command: words, workers: 1 };
+  assert.equal((await runMaster(options, await openHost(host, options))).exitCode, 0);
+  const line = (output: string) => ['run', '--input', 'in', '--output', output, '--dry-run'];
+  const kept = await command([...line('out'), '--', ...words], { cwd });
+  assert.match(kept.stderr, /as in an earlier run of this job/);
+  assert.match(kept.stderr, /1 done, 0 would run/);
+  const fresh = await command([...line('other'), '--', ...words], { cwd });
+  assert.equal(fresh.stdout, 'echo p\necho p\n');
 });

@@ -28,6 +28,7 @@ import type { HostOptions } from '../../options/host-options.ts';
 import { needsOfColumns } from '../../options/column-needs.ts';
 import { itemSourcesOf, presentStep } from '../../steps/step.ts';
 import { needColumnsOf } from '../../options/item-needs.ts';
+import { withMeaningOfGroups } from '../passed-groups.ts';
 import { splitOperands } from '../../options/groups.ts';
 import { existsNow } from '../../fs/file-stamp.ts';
 import { capabilityMark } from '../../records/capabilities.ts';
@@ -76,7 +77,8 @@ const checkFilesWithValues = async (
   { items }: AddedInputs,
 ): Promise<void> => {
   const submission = await openSubmission(directory);
-  const queued = submission && readSpec('master', specOf(submission), {});
+  const line = submission && readSpec('master', specOf(submission), {});
+  const queued = line && (await withMeaningOfGroups(line, directory.root)).parsed;
   const isMultiplied =
     queued === null
       ? existsNow(directory.hostPath(capabilityMark('file-values')))
