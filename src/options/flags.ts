@@ -141,7 +141,7 @@ const PARAMETERS = {
     { notForAgent },
   ),
   header: flag(
-    { ...choice(':', [':']), accepts: 'only a colon; for a table, see --header-line' },
+    { ...choice(':', [':']), accepts: 'a colon: write --header :, or for a table --header-line' },
     'the first value after each ::: is the name of its column, as in GNU parallel',
     { notForAgent, notFromEnvironment: true },
   ),

@@ -53,6 +53,20 @@ test('the last line is the last one with text, without its colours', () => {
   );
 });
 
+test('a name without --header, and a quoted pipe, are refused with the right spelling', async (t) => {
+  const cwd = temporaryDirectory(t);
+  writeFileSync(join(cwd, 'grid.csv'), 'n,k\n10,a\n');
+  const refused: [words: string[], said: RegExp][] = [
+    ['--table grid.csv -- echo {n} {seed} ::: seed 1'.split(' '), /\{seed\}: give --header :/],
+    [['--', 'ls {} | wc', ':::', 'a'], /write bash -o pipefail -c before it/],
+  ];
+  for (const [words, said] of refused) {
+    const { status, stderr } = await command(['run', '--dry-run', ...words], { cwd });
+    assert.equal(status, 2);
+    assert.match(stderr, said);
+  }
+});
+
 test('an option of another tool gets the name that it has here', async () => {
   const hints = {
     'run -o out': /'-o': --output sets/,

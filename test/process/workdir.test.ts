@@ -56,6 +56,26 @@ test('the line that --dry-run prints does what the run would do', async (t) => {
   assert.match(stderr, /looks for legacy in its --workdir.*"\$PWD"\/legacy/);
 });
 
+test('a path that leads elsewhere than it seems to gets its right spelling', async (t) => {
+  const { run } = project(t, LEGACY);
+  const { stderr } = await run(
+    '--dry-run --workdir {out} --makes OUTPUT -- sh -c',
+    'cp {}/a/INPUT . && ./legacy',
+    ':::',
+    'cases',
+  );
+  assert.match(stderr, /looks for \.\/legacy in its --workdir.*--with NAME=\.\/legacy/);
+  assert.match(stderr, /for the directory here, write cases\//);
+  assert.match(stderr, /write --makes '\{out\}\/OUTPUT'/);
+  const right = await run(
+    '--workdir {out} --makes {out}/OUTPUT --with NAME=./legacy -- sh -c',
+    'cp {}/a/INPUT {NAME} . && ./legacy',
+    ':::',
+    'cases/',
+  );
+  assert.doesNotMatch(right.stderr, /warning/);
+});
+
 test('the programs of --setup, the files of --with and earlier results are found from there', async (t) => {
   const { run, read } = project(t, {
     'bin/tool': '#!/bin/sh\ncat "$@" >OUTPUT\n',

@@ -151,15 +151,11 @@ const unknownAmong = (
 const staysText = (word: string): string => `no column is called ${word}: {${word}} stays as it is`;
 
 /** Returns a notice for each placeholder of the command that names no column. */
-const checkPlaceholders = (
-  placeholders: Placeholders,
-  columns: readonly string[],
-  isTable: boolean,
-): string[] => {
+const checkPlaceholders = (placeholders: Placeholders, columns: readonly string[]): string[] => {
   return unknownAmong(placeholders, columns).map((placeholder) => {
     const notice = staysText(placeholder);
     // A position would mean another value once the columns are reordered, though the item is the same.
-    const name = isTable ? columns[Number.parseInt(placeholder, 10) - 1] : undefined;
+    const name = columns[Number.parseInt(placeholder, 10) - 1];
     return name === undefined
       ? notice
       : `${notice}; write {${name}}, or give --no-header if the first line has values`;
@@ -213,7 +209,7 @@ const loadTable = async (
         ...(decoded?.isGuessed === true ? [guessed(file)] : []),
         `columns of ${shownAs(file)}: ${columns.join(', ')}`,
         ...remarks.map((text) => `${shownAs(file)}: ${text}`),
-        ...(isMultiplied ? [] : checkPlaceholders(placeholders, columns, true)),
+        ...(isMultiplied ? [] : checkPlaceholders(placeholders, columns)),
       ],
     };
   } catch (error) {
@@ -315,7 +311,14 @@ const checkCombined = (
   const position = hasHeader && positionBeyond(placeholders.command, numbered);
   if (position !== undefined && placeholders.hasOtherColumns !== true)
     refuseUsage(`the command says ${position}, and the columns are called ${columns.join(', ')}`);
-  return checkPlaceholders(placeholders, columns, false);
+  return unknownAmong(placeholders, columns).map(staysText);
+};
+
+/** Throws E_USAGE for `{seed} ::: seed 1 2`, whose commands would all run with a wrong word. */
+const refuseUnreadName = (unknown: readonly string[], loaded: readonly Column[]): void => {
+  const name = unknown.find((word) => loaded.some(({ values }) => values[0] === word));
+  if (name !== undefined && !/^\d/.test(name))
+    refuseUsage(`the command says {${name}}: give --header : to make the value ${name} a name`);
 };
 
 const loadCombinations = async (
@@ -333,14 +336,18 @@ const loadCombinations = async (
   const combined = { ...combine(loaded, rows), columns: names, remarks };
   // A file has `{rel}` too.
   const shared = [...(placeholders.shared ?? []), ...(spec.multiplies === 'files' ? ['rel'] : [])];
-  const notices = checkCombined(spec, { ...placeholders, shared }, [...before, ...names]);
+  const columns = [...before, ...names];
+  const notices = checkCombined(spec, { ...placeholders, shared }, columns);
+  // With values alone, existing scripts rely on the exit status, so they get only a notice.
+  if (spec.hasHeader === undefined && (table ?? spec.multiplies) !== undefined)
+    refuseUnreadName(unknownAmong({ ...placeholders, shared }, columns), loaded);
   const added = spec.multiplies === 'lines' ? names.slice(groups[0]?.length) : names;
   const isAlone = (table ?? spec.multiplies) === undefined && placeholders.hasOtherColumns !== true;
   return {
     ...combined,
     ...(!isAlone && { added }),
     ...(table && {
-      columns: [...before, ...names],
+      columns,
       entries: () => productOf(table, combined, whyNotItem),
       isDistinct: false,
     }),

@@ -81,8 +81,9 @@ export const checkCommand = (source: CommandSource, path?: string | null): void 
     requireUtf8('with --workdir, the directory', workingDirectory());
   const [program = ''] = command;
   const isLine = command.length === 1 && programVaries(source) && /\S\s+\S/.test(program);
+  const shell = program.includes('|') ? 'bash -o pipefail -c' : 'sh -c';
   const refusal = isLine
-    ? `${JSON.stringify(program)} is one word: leave out the quotes, or write sh -c before it`
+    ? `${JSON.stringify(program)} is one word: leave out the quotes, or write ${shell} before it`
     : whyNotCommand(command);
   const isSought = path !== null && !programVaries(source);
   const directories = (exactEnvironment()['PATH'] ?? PATH_DEFAULT).split(delimiter);
