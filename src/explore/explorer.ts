@@ -24,7 +24,7 @@ import { formerFindings, unmeasuredFindings, type FormerFinding } from './former
 import { Keeper, type KeeperContext, type LocalCandidate } from './keeper.ts';
 import { entriesOf } from './log.ts';
 import { RANKS } from './rules/judge.ts';
-import { isUnstarted, withStartError } from './rules/unstarted.ts';
+import { isUnstarted, lacksInstruction, withStartError } from './rules/unstarted.ts';
 import { Sanitizing } from './sanitizing.ts';
 import { Seeds, type SeedsContext } from './seeds.ts';
 
@@ -39,6 +39,7 @@ const REPORT_MS = { least: 5_000, most: 60_000, partOfRun: 1 / 20 };
 const FILES_AT_ONCE = 1024;
 /** Executors give the children of all inputs the same names, so a name begins with this much of the id. */
 const ID_CHARACTERS = 12;
+const ILLEGAL_INSTRUCTION = 'the executor died of SIGILL, as one does that needs a newer processor';
 
 export interface ExplorerContext extends KeeperContext, SeedsContext {
   readonly children: ChildrenPort;
@@ -307,6 +308,13 @@ export class Explorer {
         failed: `the executor did not start (exit status ${result.exitStatus})`,
         isOfHost: true,
       };
+    // A trap in the target is SIGILL too, but the coverage build would have it as well.
+    const runsWell =
+      explore.coverage !== null &&
+      lease.rank !== RANKS.failingSeed &&
+      batch.files.every(({ finding }) => finding === undefined);
+    if (!hasChildren && runsWell && lacksInstruction(result, listedStatuses))
+      return { failed: ILLEGAL_INSTRUCTION, isOfHost: true };
     const candidateOf = (file: MeasuredFile): LocalCandidate =>
       file.isInput
         ? {

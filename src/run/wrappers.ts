@@ -3,8 +3,12 @@ import { basename } from 'node:path';
 import { locateHere } from '../process/locate-program.ts';
 
 /** Programs that take options of their own, and then a program with its arguments. */
-const WRAPPER =
-  /^(?:timeout|env|nice|nohup|setsid|stdbuf|time|ionice|chrt|taskset|numactl|prlimit|setarch|symqemu-.+)$/;
+const WRAPPERS = [
+  'timeout|env|nice|nohup|setsid|stdbuf|time|ionice|chrt|taskset|numactl|prlimit|symqemu-.+',
+  // The architecture in `setarch x86_64 -R ./app` is a program too: a link to setarch.
+  'setarch|x86_64|i386|linux32|linux64',
+];
+const WRAPPER = new RegExp(`^(?:${WRAPPERS.join('|')})$`);
 
 /** A wrapper's name without a program behind it is the target itself, as when coreutils are explored. */
 export const withoutWrappers = (command: readonly string[]): readonly string[] => {

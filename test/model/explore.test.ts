@@ -30,7 +30,7 @@ interface Plan {
   /** Runs in place of the link of each entry that keeps files. */
   readonly onEntry?: (link: () => Promise<void>, self: Started) => Promise<void>;
   /** The program that cannot start on this master's host. */
-  readonly lacks?: 'executor' | 'coverage build' | 'sanitizer build';
+  readonly lacks?: 'executor' | 'optimized executor' | 'coverage build' | 'sanitizer build';
 }
 
 const SANITIZED: ExploreOptions = {
@@ -39,9 +39,12 @@ const SANITIZED: ExploreOptions = {
 };
 /** Only the sanitizer build crashes on this node. */
 const OVERFLOWS = 5;
-const UNLOADED: ReturnType<SimulatedCommand> = {
-  ...{ exitStatus: 127, durationMs: 5 },
-  stderr: 'app: error while loading shared libraries: libsymcc-rt.so\n',
+const UNSTARTED: Readonly<Record<string, ReturnType<SimulatedCommand>>> = {
+  executor: {
+    ...{ exitStatus: 127, durationMs: 5 },
+    stderr: 'app: error while loading shared libraries: libsymcc-rt.so\n',
+  },
+  'optimized executor': { signal: 'SIGILL', stderr: 'This is SymCC running with the QSYM backend' },
 };
 
 class Campaign {
@@ -69,9 +72,7 @@ class Campaign {
       workers: options.workers ?? 2,
       options: { explore: EXPLORE, renewIntervalMs: 0, ...options },
       command: (input, { item, token }) =>
-        lacks === 'executor'
-          ? UNLOADED
-          : this.#execute(Buffer.from(input).toString(), `${item}-${token}`),
+        UNSTARTED[lacks ?? ''] ?? this.#execute(Buffer.from(input).toString(), `${item}-${token}`),
       around: (ports) => this.#portsOf(ports, (link) => onEntry(link, started), lacks),
     });
     return started;
@@ -267,7 +268,12 @@ test('P-252: after all masters are killed, the next run finishes their entries',
     await campaign.assertComplete([campaign.start(1, { options })]);
   }));
 
-for (const lacks of ['executor', 'coverage build', 'sanitizer build'] as const)
+for (const lacks of [
+  'executor',
+  'optimized executor',
+  'coverage build',
+  'sanitizer build',
+] as const)
   test(`a host that cannot start the ${lacks} uses up no input, and is named`, async () => {
     // With long executions, the sound master claims nothing for more than a minute.
     const long = lacks === 'executor' ? [[1, 5, 90_000] as const] : [];

@@ -21,7 +21,7 @@ interface Attempt {
 }
 
 /** `number` counts the starts of one input, from 1. */
-type Program = (input: number, number: number) => ReturnType<SimulatedCommand>;
+type Program = (input: number, number: number, host: number) => ReturnType<SimulatedCommand>;
 
 const jobIn = (world: SimulatedWorld, inputs: number, program: Program) => {
   putInputs(world, inputs);
@@ -44,7 +44,7 @@ const jobIn = (world: SimulatedWorld, inputs: number, program: Program) => {
       }),
       command: (bytes, { reservedBytes: memory = 0, timeoutMs }) => {
         const input = Number(Buffer.from(bytes).toString().slice('item '.length));
-        const execution = program(input, of(input).length + 1);
+        const execution = program(input, of(input).length + 1, host);
         const endMs = world.now + (execution.durationMs ?? 1);
         attempts.push({ input, host, atMs: world.now, memory, timeoutMs, endMs });
         return execution;
@@ -305,4 +305,29 @@ test('an item whose next value fits no host is named at once, and fails after th
     assert.match(job.warnings.join(), /^0 ran out of memory, and now fits no host: it needs 40 /);
     assert.deepEqual(await endsOf(master), [1]);
     assert.match(reasonsOf(master).join(), /^ran out of memory, and now fits no host/);
+  }));
+
+test('a host that fails every item leaves them to one whose commands take minutes', () =>
+  inWorld('long', async (world) => {
+    const job = jobIn(world, 6, (_input, _number, host) =>
+      host === 0 ? { durationMs: 90_000 } : { exitStatus: 127 },
+    );
+    const options = { size: 2, memberTtlMs: 5 * MINUTE, renewIntervalMs: 0 };
+    const masters = [0, 1].map((rank) => job.start(rank, { ...options, rank }));
+    assert.deepEqual(await endsOf(...masters), [0, 0]);
+  }));
+
+test('a failing host ends the items that only it can hold, once the others hold nothing', () =>
+  inWorld('only there', async (world) => {
+    const job = jobIn(world, 8, (input, _number, host) => {
+      if (input > 0) return { memoryBytes: 35, exitStatus: 1 };
+      return host === 0 ? { durationMs: 90_000 } : { exitStatus: 1 };
+    });
+    const options = { ...GROWING, size: 2, memberTtlMs: 5 * MINUTE, renewIntervalMs: 0 };
+    const masters = [20, 40].map((memoryCapacityBytes, rank) =>
+      job.start(rank, { ...options, rank, memoryCapacityBytes }),
+    );
+    assert.deepEqual(await endsOf(...masters), [1, 1]);
+    assert.ok(masters[1]?.events.some(({ kind }) => kind === 'resting'));
+    assert.ok(world.now < 5 * MINUTE, `${world.now} ms`);
   }));

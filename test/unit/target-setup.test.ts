@@ -37,6 +37,7 @@ test('the target is the first program behind its wrappers', () => {
   for (const [line, target] of Object.entries({
     'timeout -k 5 90 /bin/cat -v {}': '/bin/cat -v {}',
     '/usr/bin/env -C /bin A=b nice -n 5 cat {}': 'cat {}',
+    'setarch linux64 -R cat {}': 'cat {}',
     './objdump -d /bin/cat {}': './objdump -d /bin/cat {}',
     './timeout 1 {}': './timeout 1 {}',
   }))

@@ -1,4 +1,4 @@
-/** Decides whether an executor has started at all. A target may exit with any status. */
+/** Decides whether an executor could run on this host at all. A target may exit with any status. */
 import type { CommandResult } from '../../ports/workers.ts';
 import { boundedText } from '../../records/errors.ts';
 import { STDIN_SHELL } from '../../records/exploration/options.ts';
@@ -28,3 +28,14 @@ export const isUnstarted = (result: CommandResult, listed: readonly number[]): b
   if (exitStatus === null || timedOut || said.includes(GREETING)) return false;
   return LOADER_ERROR.test(said) || (isStartStatus(exitStatus) && !listed.includes(exitStatus));
 };
+
+/** A shell reports a signal as 128 plus its number. */
+const STATUS_OF_SIGILL = 132;
+
+/**
+ * For an execution that has left no child, of an input that the coverage build runs well. SymCC
+ * greets before the target's first instruction, so its greeting proves nothing here.
+ */
+export const lacksInstruction = (result: CommandResult, listed: readonly number[]): boolean =>
+  result.signal === 'SIGILL' ||
+  (result.exitStatus === STATUS_OF_SIGILL && !listed.includes(STATUS_OF_SIGILL));
