@@ -160,6 +160,10 @@ class LocalMaster {
     this.#child.process.kill('SIGTSTP');
   }
 
+  continue(): void {
+    this.#child.process.kill('SIGCONT');
+  }
+
   #relay(live: boolean): void {
     const { stdout, stderr } = this.#child.process;
     const { consumers, terminal, onJoined } = this.#listeners;
@@ -190,13 +194,22 @@ class LocalMaster {
   }
 }
 
-/** Forwards the first two stop signals. The third kills the masters. */
-const forwardSignals = (masters: readonly LocalMaster[]): (() => void) => {
+/**
+ * Forwards the first two stop signals. The third kills the masters. With --shutdown-grace they need
+ * CONT too, or they would take Slurm's early warning for an eviction, and end their commands.
+ */
+const forwardSignals = (masters: readonly LocalMaster[], hasGrace: boolean): (() => void) => {
   let requests = 0;
-  return onStopSignals((signal: StopSignal) => {
+  const forwardCont = (): void => masters.forEach((master) => master.continue());
+  if (hasGrace) process.on('SIGCONT', forwardCont);
+  const remove = onStopSignals((signal: StopSignal) => {
     requests += 1;
     for (const master of masters) master.signal(requests > 2 ? 'SIGKILL' : signal);
   });
+  return () => {
+    process.off('SIGCONT', forwardCont);
+    remove();
+  };
 };
 
 export const runLocalMasters = async (
@@ -206,7 +219,7 @@ export const runLocalMasters = async (
 ): Promise<LocalRun> => {
   const masters: LocalMaster[] = [];
   const env = { ...exactEnvironment(), ...poolVariables(settings.localMasters) };
-  const remove = forwardSignals(masters);
+  const remove = forwardSignals(masters, settings.master.killGraceMs !== undefined);
   const endSuspensions = aroundSuspension(() => masters.forEach((master) => master.suspend()));
   try {
     for (let rank = 0; rank < settings.localMasters; rank += 1) {

@@ -1545,6 +1545,14 @@ export const MUTANTS: readonly Mutant[] = [
     pattern: /preemption/,
   },
   {
+    name: 'local-masters-take-a-warning-for-an-eviction',
+    file: 'run/local-masters.ts',
+    text: "if (hasGrace) process.on('SIGCONT'",
+    replacement: "if (false) process.on('SIGCONT'",
+    tests: ['process/batch-systems'],
+    pattern: /grace and --masters/,
+  },
+  {
     name: 'evictions-count-as-losses',
     file: 'ledger/shard/stopped-holders.ts',
     text: 'return isStopAnnounced(register.frame);',

@@ -112,6 +112,23 @@ describe('signals', { concurrency: 4 }, () => {
     assert.deepEqual(await outcomeOf(running), [75, 1, 0]);
   });
 
+  it('the early warning does so too with --shutdown-grace and --masters', async (t) => {
+    const ground = makeGround(t, 8);
+    pathWith(ground, 'scontrol', 'echo JobId=7 PreemptTime=None');
+    const PATH = pathWith(ground, 'squeue', 'echo 7 RUNNING');
+    const environment = { ...JOB, PATH, SLURM_CONF: join(ground.path, 'none') };
+    const options = ['--masters', '2', '--shutdown-grace', '60'];
+    const words = runOf(ground, 1, [ground.patient]).toSpliced(1, 0, ...options);
+    const running = flockstep(t, words, { environment });
+    await begun(ground, 2);
+    running.child.kill('SIGCONT');
+    running.child.kill('SIGTERM');
+    await untilDraining(ground.output);
+    await sleep(PAST_WARNING_MS);
+    ground.allow();
+    assert.deepEqual(await outcomeOf(running), [75, 2, 0]);
+  });
+
   it('a cancelled Slurm job ends its commands by itself', async (t) => {
     const { running } = await signalledBySlurm(t, 'COMPLETING');
     assert.deepEqual(await outcomeOf(running), [75, 0, 0]);
