@@ -21,15 +21,20 @@ const FOREIGN: readonly (readonly [pattern: RegExp, remedy: string])[] = [
 export const positionBeyond = (command: readonly string[], count: number): string | undefined =>
   [...command.join(' ').matchAll(POSITION)].find(([, position]) => Number(position) > count)?.[0];
 
-const positionRemedy = (count: number): string => {
+const positionRemedy = (count: number, hasFile: boolean): string => {
   if (count === 0) return 'the path of an input file is {}';
+  if (hasFile) return 'the file is {}, and the first value after ::: is {1}';
   return count === 1
     ? 'an item has one value; --table FILE --no-header splits lines at tabs or commas'
     : `an item has ${count} values`;
 };
 
 /** `count` is the number of an item's values, or Infinity if only the inputs can tell. */
-export const foreignPlaceholders = (command: readonly string[], count: number): string[] => {
+export const foreignPlaceholders = (
+  command: readonly string[],
+  count: number,
+  hasFile: boolean,
+): string[] => {
   // The shell splits an unquoted {= … =} into several arguments.
   const line = command.join(' ');
   const notices = FOREIGN.flatMap(([pattern, remedy]) => {
@@ -37,6 +42,7 @@ export const foreignPlaceholders = (command: readonly string[], count: number): 
     return found === null ? [] : [`GNU parallel’s ${found[0]} stays as it is: ${remedy}`];
   });
   const position = positionBeyond(command, count);
-  if (position !== undefined) notices.push(`${position} stays as it is: ${positionRemedy(count)}`);
+  if (position !== undefined)
+    notices.push(`${position} stays as it is: ${positionRemedy(count, hasFile)}`);
   return notices;
 };

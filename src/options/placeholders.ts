@@ -15,9 +15,9 @@ export const placeholderWarnings = (parsed: Parsed): string[] => {
   if (values.placeholder !== undefined) return left;
   const { command, combinations } = splitOperands(parsed);
   const count = sourcesOf(combinations).length + (values['each-line'] === undefined ? 0 : 1);
+  const hasFile = values.input !== undefined;
   // Tables, steps and named groups check the positions once they know their columns.
   const isKnown =
-    (values.table ?? values.from ?? values.header) === undefined &&
-    (count > 0 || values.input !== undefined);
-  return [...left, ...foreignPlaceholders(command, isKnown ? count : Infinity)];
+    (values.table ?? values.from ?? values.header) === undefined && (count > 0 || hasFile);
+  return [...left, ...foreignPlaceholders(command, isKnown ? count : Infinity, hasFile)];
 };

@@ -39,6 +39,7 @@ test('a placeholder of GNU parallel that stays as it is causes a warning', () =>
     assert.equal(warnings.length, 1, line);
     assert.ok(warnings[0]?.includes(`${text} stays as it is`), line);
   }
+  assert.match(placeholderWarnings(parsed('--input d c {1} {2} ::: a')).join(), /the file is \{\}/);
 });
 
 test('our own placeholders, values and the braces of other languages cause none', () => {
