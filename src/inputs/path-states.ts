@@ -171,13 +171,18 @@ export class PathComparison {
   /** Many items name the same reference. */
   private readonly states = new Map<string, Promise<PathState | null>>();
   private readonly digests = new WeakMap<Listing, Map<string, boolean>>();
+  private readonly gone = new WeakSet<ComparedPath>();
 
   constructor(pathOf: (name: string) => string = (name) => name) {
     this.pathOf = pathOf;
   }
 
   get port(): PathsNow {
-    return { differing: this.differing, absolute: (name) => resolve(this.pathOf(name)) };
+    return {
+      differing: this.differing,
+      isGone: (path) => this.gone.has(path),
+      absolute: (name) => resolve(this.pathOf(name)),
+    };
   }
 
   /** The entries that differ, and one like that of an absent path for each file that was added. */
@@ -197,7 +202,9 @@ export class PathComparison {
         found.push(...this.inDirectory(path, state.listing, paths, listed));
       else if (now === undefined) {
         // Without a path that it names an item could only fail, but its directory may lack a file.
-        if (isListed && during === undefined && file !== undefined) found.push(path);
+        if (during !== undefined || (file ?? directory) === undefined) continue;
+        if (isListed) found.push(path);
+        else if (isOfEarlierRelease !== true) this.gone.add(path);
       } else if (file !== undefined) {
         const differs = now.isFile() && (await fileDiffers(this.pathOf(name), file, now));
         if (differs || now.isDirectory()) found.push(path);

@@ -191,6 +191,14 @@ export const MUTANTS: readonly Mutant[] = [
     pattern: /in doubt/,
   },
   {
+    name: 'later-declaration-hides-an-edited-input',
+    file: 'ledger/rules/versions.ts',
+    text: '!within.some(isRead)',
+    replacement: 'true',
+    tests: ['process/declared-paths'],
+    pattern: /declared later/,
+  },
+  {
     name: 'unchanged-run-starts-its-workers',
     file: 'work/work.ts',
     text: ' || this.context.ledger.owners.openCount() === 0) return;\n    this.awaitsDemand',

@@ -1,6 +1,6 @@
 /** `--makes`: what commands write outside the job stays as a run from scratch would leave it. */
 import assert from 'node:assert/strict';
-import { readdirSync, readFileSync } from 'node:fs';
+import { chmodSync, readdirSync, readFileSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { Shell } from './pipeline-helpers.ts';
@@ -155,4 +155,23 @@ test('each value of a file has its own path, which is made again if lost', async
     assert.deepEqual(await ranBy(shell, ...words), ['a.txt 1', 'a.txt 2']);
     assert.deepEqual(treeOf(shell, 'made'), { 'a-1': text, 'a-2': text });
   }
+});
+
+test('a case directory that is declared later is still compared, and a run names an input that is gone', async (context) => {
+  const shell = new Shell(context);
+  const line = 'run --rerun changed --table cases.csv --makes ran';
+  const script = 'echo {case} >>ran; cat ref.txt && ./solve {case}';
+  shell.write('cases.csv', 'case,size\na,1\nb,1\n');
+  shell.write('solve', '#!/bin/sh\ncat $1/INPUT >>$1/OUTPUT\n');
+  chmodSync(join(shell.path, 'solve'), 0o755);
+  for (const name of ['ref.txt', 'a/INPUT', 'a/OUTPUT', 'b/INPUT', 'b/OUTPUT'])
+    shell.write(name, 'one');
+  assert.match((await shell.expect(0, line, script)).stderr, /in doubt: a\/OUTPUT, b\/OUTPUT /);
+  shell.write('b/INPUT', 'other');
+  assert.deepEqual(await ranBy(shell, `${line} --makes {case}`, script), ['b']);
+  shell.remove('ref.txt');
+  symlinkSync('nowhere', join(shell.path, 'ref.txt'));
+  const { stderr } = await shell.expect(0, `${line} --makes {case}`, script);
+  assert.match(stderr, /missing or a dangling link: ref.txt; /);
+  assert.doesNotMatch(stderr, /in doubt/);
 });

@@ -125,6 +125,8 @@ export const readItemStates = async (
     rounds,
     declared: declaredByAttempts(rounds),
     ...new PathComparison(pathOf).port,
+    // This host may not see all that the masters see.
+    isGone: undefined,
   });
   for (const call of await readCallVerdicts(output, states)) verdicts.set(...call);
   const losses = await findLosses(job, states, { output, extendsIndex, rounds, pathOf });

@@ -84,19 +84,24 @@ export const changesIn = (
 
 /** The doubts about the results of the selection. */
 export const doubtsIn = (states: readonly ShardState[], ...all: readonly Verdicts[]): Doubts => {
-  const found = { doubted: new Set<string>(), unlisted: new Set<string>() };
+  const found = {
+    doubted: new Set<string>(),
+    unlisted: new Set<string>(),
+    gone: new Set<string>(),
+  };
   for (const [item, verdict] of all.flatMap((verdicts) => [...verdicts])) {
     const { items, selection = 0 } = states[shardOf(item, states.length)] ?? {};
     const state = items?.get(item);
     if (state?.grants !== verdict.token || !hasResult(state) || !isSelected(state, selection))
       continue;
-    for (const kind of ['doubted', 'unlisted'] as const)
+    for (const kind of ['doubted', 'unlisted', 'gone'] as const)
       for (const name of verdict[kind] ?? []) found[kind].add(name);
   }
-  const { doubted, unlisted } = found;
+  const { doubted, unlisted, gone } = found;
   return {
     doubted: [...doubted].toSorted(compareNames),
     unlisted: [...unlisted].toSorted(compareNames),
+    gone: [...gone].toSorted(compareNames),
   };
 };
 

@@ -40,6 +40,23 @@ export const withDeclared = (
     return { name, ...(place !== undefined && { place }), during: 'created' };
   });
 
+/**
+ * What an item's own declared path exempts in an attempt. One that ran before the declaration has no
+ * record of what it made, so the files in that directory which it has only read are still compared.
+ */
+export const exemptBy = (
+  declared: string,
+  paths: readonly ComparedPath[],
+  absolute: (name: string) => string,
+): string[] => {
+  const within = paths.filter(({ name }) => isAtOrBelow(absolute(name), declared));
+  const isRead = ({ place, during, file, directory }: ComparedPath): boolean =>
+    place !== undefined &&
+    (directory ? directory.unlisted !== true : file !== undefined && during === undefined);
+  if (!within.some(isRead)) return [declared];
+  return within.filter((path) => !isRead(path)).map(({ name }) => absolute(name));
+};
+
 /** Judges the paths of a job. Call `noteWrites` for all attempts, then `noteReads`, and then `judge`. */
 export class PathRule {
   private readonly created = new Set<string>();
@@ -87,7 +104,7 @@ export class PathRule {
   }
 
   /** Null if the path is as it was, or is output. `round` is that of its attempt. */
-  judge(path: ComparedPath, differs: boolean, round = 0): keyof Doubts | 'edited' | null {
+  judge(path: ComparedPath, differs: boolean, round = 0): 'doubted' | 'unlisted' | 'edited' | null {
     const { name, during, place, directory } = path;
     const namers = this.written.get(name);
     const isWritten = namers !== undefined;
@@ -110,6 +127,12 @@ export class PathRule {
     if (isOwn && this.createdPlaces.has(place)) return null;
     if (!this.asLeft.has(name)) return 'edited';
     return path.isOfEarlierRelease === true ? null : 'doubted';
+  }
+
+  /** The names of these missing paths, except output and what lies below another of them. */
+  inputsAmong(gone: readonly ComparedPath[]): string[] {
+    const names = gone.map(({ name }) => name).filter((name) => !this.isCreated(name));
+    return names.filter((name) => !names.some((other) => name.startsWith(`${other}/`)));
   }
 
   private isCreated(name: string): boolean {

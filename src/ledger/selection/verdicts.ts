@@ -18,7 +18,13 @@ import { isAtOrBelow } from '../../words/paths.ts';
 import { searchEnded, type FoundEnding } from '../ended-items.ts';
 import type { ShardState } from '../rules/ledger.ts';
 import type { RoundRequest } from '../rules/rounds.ts';
-import { editedPrograms, PathRule, withDeclared, type Verdict } from '../rules/versions.ts';
+import {
+  editedPrograms,
+  exemptBy,
+  PathRule,
+  withDeclared,
+  type Verdict,
+} from '../rules/versions.ts';
 import type { LedgerPorts } from '../types.ts';
 
 type Ports = Pick<LedgerPorts, 'directory' | 'clock' | 'log'>;
@@ -27,7 +33,8 @@ export interface Comparison extends PathsNow {
   /** All rounds of the job. The last one has the present command and programs. */
   readonly rounds: readonly RoundRequest[];
   /** What `--makes` now declares for the item of an attempt. */
-  readonly declared: ((result: AttemptResult, item: string) => { path: string }[]) | null;
+  readonly declared:
+    ((result: AttemptResult, item: string) => { path: string; kind: string }[]) | null;
   /** The programs after `--setup`. Default: those of the last round. */
   readonly programs?: readonly Program[] | undefined;
   /** For each shard, the last transaction whose endings count. Default: all that were read. */
@@ -97,6 +104,7 @@ interface Open extends Verdict {
   readonly differing: readonly ComparedPath[];
   /** The other paths that the rule may have something to say about. */
   readonly same: readonly ComparedPath[];
+  readonly missing: readonly ComparedPath[];
 }
 
 const verdictOn = (rule: PathRule, { token, isDone, differing, same, ...open }: Open): Verdict => {
@@ -109,8 +117,19 @@ const verdictOn = (rule: PathRule, { token, isDone, differing, same, ...open }: 
     if (kind === 'edited' || (kind !== null && isDone)) names[kind].add(escapeRawBytes(path.name));
   }
   const { edited, doubted, unlisted } = names;
-  return { token, edited: [...edited], doubted: [...doubted], unlisted: [...unlisted] };
+  const gone = isDone ? rule.inputsAmong(open.missing).map((name) => escapeRawBytes(name)) : [];
+  return { token, edited: [...edited], doubted: [...doubted], unlisted: [...unlisted], gone };
 };
+
+/** The absolute paths that `--makes` exempts from the comparison of an attempt. */
+const exemptIn = (
+  { ending: { item, result } }: FoundEnding,
+  recorded: readonly ComparedPath[],
+  { declared, absolute }: Pick<Comparison, 'declared' | 'absolute'>,
+): string[] =>
+  (declared?.(result, item) ?? []).flatMap(({ path, kind }) =>
+    kind === 'own' ? exemptBy(absolute(path), recorded, absolute) : [absolute(path)],
+  );
 
 /** Has only the items for which the round alone would decide wrongly, or say too little. */
 export const readVerdicts = async (
@@ -138,7 +157,7 @@ export const readVerdicts = async (
     const round = roundOf(found);
     await now.onAttempt?.(found, recorded);
     if (round === null) return rule.noteWrites(recorded, null);
-    const declared = now.declared?.(result, item).map(({ path }) => now.absolute(path)) ?? [];
+    const declared = exemptIn(found, recorded, now);
     const paths = withDeclared(recorded, declared, now.absolute);
     const differing = (await now.differing(paths)).filter(
       ({ name }) => !declared.some((path) => isAtOrBelow(now.absolute(name), path)),
@@ -155,8 +174,10 @@ export const readVerdicts = async (
         (path.during === 'changed' || path.directory?.unlisted === true) &&
         !differing.includes(path),
     );
-    if (differing.length + same.length > 0)
-      open.set(item, { token, edited, differing, same, round: number, isDone: phase !== 'failed' });
+    const missing = paths.filter((path) => now.isGone?.(path) === true);
+    const isDone = phase !== 'failed';
+    if (differing.length + same.length + missing.length > 0)
+      open.set(item, { token, edited, differing, same, missing, round: number, isDone });
   };
   const batch: Promise<void>[] = [];
   await visitEndings(ports, states, until, async (...given) => {
@@ -170,8 +191,8 @@ export const readVerdicts = async (
     });
   for (const [item, attempt] of open) {
     const verdict = verdictOn(rule, attempt);
-    const { edited, doubted = [], unlisted = [] } = verdict;
-    if (edited.length + doubted.length + unlisted.length > 0) verdicts.set(item, verdict);
+    const { edited, doubted = [], unlisted = [], gone = [] } = verdict;
+    if ([edited, doubted, unlisted, gone].flat().length > 0) verdicts.set(item, verdict);
   }
   return verdicts;
 };

@@ -2,12 +2,14 @@
 import { printable } from '../../words/words.ts';
 import { DIRECTORY_NAMES_MAX } from '../limits.ts';
 
-/** What a result does not vouch for. Neither causes a rerun. */
+/** What a result does not vouch for. None of these causes a rerun. */
 export interface Doubts {
   /** The paths that have changed while a command ran. */
   readonly doubted: readonly string[];
   /** The directories that are too large to compare. */
   readonly unlisted: readonly string[];
+  /** The paths that a command has read, and that no longer exist. */
+  readonly gone: readonly string[];
 }
 
 const NAMES_SHOWN = 3;
@@ -17,7 +19,7 @@ export const fewNames = (names: readonly string[]): string =>
   (names.length > NAMES_SHOWN ? ` and ${names.length - NAMES_SHOWN} more` : '');
 
 /** `line` names the command line of the job. */
-export const doubtsTexts = ({ doubted, unlisted }: Doubts, line = 'the line'): string[] =>
+export const doubtsTexts = ({ doubted, unlisted, gone }: Doubts, line = 'the line'): string[] =>
   [
     doubted.length > 0 &&
       `in doubt: ${fewNames(doubted)} changed while a command ran; if that is output, declare it ` +
@@ -25,4 +27,6 @@ export const doubtsTexts = ({ doubted, unlisted }: Doubts, line = 'the line'): s
     unlisted.length > 0 &&
       `not compared: flockstep does not look into ${fewNames(unlisted)}, which has more than ` +
         `${DIRECTORY_NAMES_MAX} names or too many changes; give input to --with, and output to --makes`,
+    gone.length > 0 &&
+      `missing or a dangling link: ${fewNames(gone)}; the results that were made from it are kept`,
   ].filter((text) => text !== false);
