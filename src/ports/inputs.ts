@@ -302,7 +302,7 @@ export interface Neighbour {
 export interface PathsNow {
   /** The entries that differ, and one like that of an absent path for each file that was added. */
   readonly differing: (paths: readonly ComparedPath[]) => Promise<ComparedPath[]>;
-  /** Whether `differing` has found nothing at the path of this entry, which its command has read. */
+  /** Whether `differing` has found nothing at this path, which a command has read. */
   readonly isGone?: ((path: ComparedPath) => boolean) | undefined;
   /** One spelling for a recorded or declared path. */
   readonly absolute: (name: string) => string;

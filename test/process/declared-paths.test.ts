@@ -157,7 +157,7 @@ test('each value of a file has its own path, which is made again if lost', async
   }
 });
 
-test('a case directory that is declared later is still compared, and a run names an input that is gone', async (context) => {
+test('a directory that is declared later is compared, and a missing input is named', async (context) => {
   const shell = new Shell(context);
   const line = 'run --rerun changed --table cases.csv --makes ran';
   const script = 'echo {case} >>ran; cat ref.txt && ./solve {case}';

@@ -172,6 +172,15 @@ for (const count of [0, 70])
     }
   });
 
+test('a case that was copied with a directory of output is not in doubt', async (t) => {
+  const { run, verdicts } = jobOf(t, 'x', '{}');
+  edit('a/INPUT', 'copy/INPUT', 'copy/post/t', 'copy/other/t');
+  await run('new', () => edit('new/x'));
+  await run('a', () => edit('a/post/t'));
+  await run('copy', () => edit('copy/post/t', 'copy/other/t'));
+  assert.equal(await verdicts(), 'copy doubted copy/other/t');
+});
+
 test('items that share a directory do not outdate each other', async (t) => {
   const { run, verdicts } = jobOf(t, 'x', '{//}', 'db', 'empty', 'results');
   edit('case/INPUT', 'db/x', 'results/README');

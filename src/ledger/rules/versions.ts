@@ -41,8 +41,8 @@ export const withDeclared = (
   });
 
 /**
- * What an item's own declared path exempts in an attempt. One that ran before the declaration has no
- * record of what it made, so the files in that directory which it has only read are still compared.
+ * What an item's own declared path exempts in an attempt. One that ran before the declaration has
+ * no record of what it made, so the files there that it has only read are still compared.
  */
 export const exemptBy = (
   declared: string,
@@ -57,10 +57,17 @@ export const exemptBy = (
   return within.filter((path) => !isRead(path)).map(({ name }) => absolute(name));
 };
 
+const isWithin = (paths: ReadonlySet<string>, name: string): boolean => {
+  const slash = name.lastIndexOf('/');
+  return paths.has(name) || (slash > 0 && isWithin(paths, name.slice(0, slash)));
+};
+
 /** Judges the paths of a job. Call `noteWrites` for all attempts, then `noteReads`, and then `judge`. */
 export class PathRule {
   private readonly created = new Set<string>();
   private readonly createdPlaces = new Set<string>();
+  /** Those among them that lie in an item's directory, so that all below them is output too. */
+  private readonly createdMembers = new Set<string>();
   /** The paths that the last attempt of an item has written, each with up to two items that name it. */
   private readonly written = new Map<string, Set<string> | null>();
   /** Those among them that are still as such an attempt has left them. */
@@ -82,7 +89,11 @@ export class PathRule {
       const { name, during, place } = path;
       if (during === 'created') this.created.add(name);
       if (during === undefined || differing === null) continue;
-      if (during === 'created' && place !== undefined) this.createdPlaces.add(place);
+      if (during === 'created' && place !== undefined) {
+        this.createdPlaces.add(place);
+        if (paths.some((each) => each.directory && name.startsWith(`${each.name}/`)))
+          this.createdMembers.add(place);
+      }
       if (during === 'changed' && !differing.includes(path)) this.asLeft.add(name);
       this.needsReads ||= during === 'changed';
       this.written.set(name, null);
@@ -124,7 +135,8 @@ export class PathRule {
     if (during === undefined) return !differs ? null : this.asLeft.has(name) ? 'doubted' : 'edited';
     if (isOwn && this.placesLeftAlone.has(place)) return 'edited';
     // The attempt that has created it may have been killed, and so has no record.
-    if (isOwn && this.createdPlaces.has(place)) return null;
+    if (isOwn && (this.createdPlaces.has(place) || isWithin(this.createdMembers, place)))
+      return null;
     if (!this.asLeft.has(name)) return 'edited';
     return path.isOfEarlierRelease === true ? null : 'doubted';
   }
@@ -136,8 +148,7 @@ export class PathRule {
   }
 
   private isCreated(name: string): boolean {
-    const slash = name.lastIndexOf('/');
-    return this.created.has(name) || (slash > 0 && this.isCreated(name.slice(0, slash)));
+    return isWithin(this.created, name);
   }
 }
 
