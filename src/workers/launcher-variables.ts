@@ -15,6 +15,10 @@ const OF_MPI = anyOf(
   'OMPI_MCA_(ess|pmix|ess_base_.*|initial_wdir|num_procs|num_restarts|mpi_oversubscribe)',
   'OMPI_MCA_orte_(ess_.*|.*_uri|.*_session_dir|app_num|num_nodes|num_restarts|launch)',
   'OMPI_MCA_orte_(bound_at_launch|do_not_barrier|precondition_transports)',
+  // Options of Open MPI 4's mpirun that place the masters or format their output. A command's own
+  // mpirun would apply them to its ranks, and to its result.
+  'OMPI_MCA_rmaps_(ppr_.*|base_((mapping|ranking)_policy|by.*|cpus_per_.*|display_.*))',
+  'OMPI_MCA_orte_(rankfile|(tag|timestamp|xml)_output|xml_file|output_filename|display_.*)',
   'PRTE_(LAUNCHED|COMM_WORLD_SIZE)',
   // PMIx_server_setup_fork, under Open MPI, jsrun and `srun --mpi=pmix`.
   'PMIX_(ID|RANK|NAMESPACE|HOSTNAME|VERSION|SERVER_.*|DSTORE_.*_BASE_PATH)',

@@ -372,6 +372,20 @@ test('a command is no task of any launcher that a master knows, and keeps the se
   assert.equal(withoutLauncher({ ...step, SLURM_PTY_PORT: '1' })['SLURM_NTASKS'], '8');
 });
 
+test('the options that place masters or format their output do not reach a command', () => {
+  const names = [
+    ...['rmaps_ppr_n_pernode', 'rmaps_base_mapping_policy', 'rmaps_base_display_map'],
+    ...['orte_rankfile', 'orte_tag_output', 'orte_timestamp_output', 'orte_output_filename'],
+  ];
+  const options = Object.fromEntries(names.map((name) => [`OMPI_MCA_${name}`, '1']));
+  const kept = {
+    OMPI_MCA_rmaps_base_oversubscribe: '1',
+    OMPI_MCA_hwloc_base_binding_policy: 'none',
+  };
+  assert.deepEqual(withoutLauncher({ OMPI_COMM_WORLD_RANK: '0', ...options, ...kept }), kept);
+  assert.deepEqual(withoutLauncher(options), options);
+});
+
 test('elements of a PBS array share one run id, which is a legal one', () => {
   const runOf = (id: string): string | null => {
     const answer = placementOf({ PBS_JOBID: id, PBS_ARRAY_INDEX: '4' });
