@@ -292,6 +292,16 @@ test('--minimize', { skip }, async (t) => {
     rmSync(minimized);
   });
 
+  await t.test('reads the stored input if its copy was deleted', async () => {
+    rmSync(kept);
+    const [{ input, command } = assert.fail()] = (await job.findings('out')).bugs;
+    assert.match(job.reproduce(command).stderr, /AddressSanitizer: ABRT/);
+    renameSync(input, job.path('aside'));
+    const { stdout } = await job.call(1, 'findings out --minimize');
+    assert.match(stdout, /not minimised: its input is missing/);
+    renameSync(job.path('aside'), input);
+  });
+
   await t.test('stores nothing if the build has changed or is gone', async () => {
     const line = `findings out ${id} --minimize`;
     job.compile('target', ASAN, job.source.replace("== 'B'", "== 'b'"));

@@ -133,7 +133,7 @@ test('ids are shortened only as far as they stay distinct', () => {
 
 test('a minimised input is set aside once a later build has mended a part of its bug', (t) => {
   const output = temporaryDirectory(t);
-  const smallest = { path: 'crashes/1', bytes: 9, fixedAt: null };
+  const smallest = { item: 'a'.repeat(64), path: 'crashes/1', bytes: 9, fixedAt: null };
   const bugWith = (inputAt: number | null, fixedAt: number | null): Bug =>
     ({ id: BUG.id, fixedAt, smallest, inputs: [smallest, { fixedAt: inputAt }] }) as unknown as Bug;
   const path = minimizedPath(output, bugWith(null, null), null);

@@ -1,10 +1,11 @@
 /** `findings --minimize`: shrinks the input of one bug after another, and stores the results. */
+import { existsSync } from 'node:fs';
 import { mkdir, readFile, rm } from 'node:fs/promises';
-import { dirname, join } from 'node:path';
+import { dirname } from 'node:path';
 import { DIRECTORY_MODE } from '../../fs/durable.ts';
 import { replaceFile } from '../../fs/user-files.ts';
 import type { Bug } from '../../job/exploration/bugs.ts';
-import { minimizedPath, reproducerOf } from '../../job/exploration/minimized.ts';
+import { keptPathOf, minimizedPath, reproducerOf } from '../../job/exploration/minimized.ts';
 import { missingPathsOf } from '../../job/exploration/moved-build.ts';
 import {
   ERRORS,
@@ -70,7 +71,9 @@ const minimizeOne = async (
   const { input, bytes: bytesBefore, isMinimized } = reproducerOf(output, bug, options.build);
   const refusal = NOT_OPEN[stateOf(bug)];
   if (refusal !== undefined) return { outcome: 'impossible', bytesBefore, reason: refusal };
-  const paths = [input, ...(isMinimized ? [join(output, bug.smallest.path)] : [])];
+  const paths = [input, ...(isMinimized ? [keptPathOf(output, bug)] : [])].filter(existsSync);
+  if (paths.length === 0)
+    return { outcome: 'impossible', bytesBefore, reason: 'its input is missing' };
   const starts = await Promise.all(paths.map((path) => readFile(path).catch(failed('read', path))));
   const result = await minimize(bug, starts, options).catch((error: unknown) => {
     if (isFlockstepError(error) || error instanceof TypeError) throw error;

@@ -1,7 +1,8 @@
 /** The input that `findings --minimize` has made for a bug. No record of the job knows it. */
-import { lstatSync } from 'node:fs';
+import { existsSync, lstatSync } from 'node:fs';
 import { join } from 'node:path';
 import type { CoverageBuild } from '../../records/exploration/options.ts';
+import { outputLayout } from '../../records/output-layout.ts';
 import type { Bug } from './bugs.ts';
 
 export interface Reproducer {
@@ -19,10 +20,17 @@ export const minimizedPath = (output: string, { id }: Bug, build: CoverageBuild 
     `minimized${build?.extension === undefined ? '' : `.${build.extension}`}`,
   );
 
+/** The smallest kept input: its copy in crashes/ or hangs/, or else the stored file. */
+export const keptPathOf = (output: string, { smallest }: Bug): string => {
+  const copy = join(output, smallest.path);
+  const stored = join(output, outputLayout.file(smallest.item));
+  return !existsSync(copy) && existsSync(stored) ? stored : copy;
+};
+
 /** The smallest input that is known to show the bug. */
 export const reproducerOf = (output: string, bug: Bug, build: CoverageBuild | null): Reproducer => {
-  const { path, bytes } = bug.smallest;
-  const kept = { input: join(output, path), bytes, isMinimized: false };
+  const { bytes } = bug.smallest;
+  const kept = { input: keptPathOf(output, bug), bytes, isMinimized: false };
   const input = minimizedPath(output, bug, build);
   try {
     const status = lstatSync(input);
