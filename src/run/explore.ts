@@ -11,7 +11,7 @@ import { splitWords } from '../words/words.ts';
 import type { Parsed } from '../options/parse.ts';
 import { isExploring } from '../options/unused.ts';
 import { hybridOf } from './hybrid.ts';
-import { withoutWrappers } from './wrappers.ts';
+import { withoutWrappers } from '../process/wrappers.ts';
 import type { Settings } from '../options/settings.ts';
 
 /** The time that SymCC's own drivers allow. */

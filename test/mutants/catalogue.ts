@@ -1521,6 +1521,14 @@ export const MUTANTS: readonly Mutant[] = [
     pattern: /refused an input/,
   },
   {
+    name: 'a-wrapper-stands-for-the-build',
+    file: 'targets/crashes/sanitizer-build.ts',
+    text: 'hashFile(target,',
+    replacement: 'hashFile(located.file,',
+    tests: ['process/crash-examination'],
+    pattern: /behind a wrapper/,
+  },
+  {
     name: 'commands-inherit-the-mpi-job',
     file: 'workers/launcher-variables.ts',
     text: 'return isTask ?',

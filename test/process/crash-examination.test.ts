@@ -415,6 +415,17 @@ test('a sanitizer build is tried at the start, and changes the digest', async ()
     });
 });
 
+test('a build behind a wrapper has the arguments and the content of its own program', async () => {
+  const program = script(':');
+  const coverage = buildOf(['timeout', '5', program, '-x', '@@']);
+  const { sanitizerArgv } = await withSanitizerBuild(coverage, [program]);
+  assert.deepEqual(sanitizerArgv, [program, '-x', '@@']);
+  const wrapped = ['timeout', '60', program, '@@'];
+  const { digest } = await withSanitizerBuild(coverage, wrapped);
+  writeFileSync(program, '#!/bin/sh\nexit 0\n');
+  assert.notEqual((await withSanitizerBuild(coverage, wrapped)).digest, digest);
+});
+
 test('explore stores the report of --sanitizer-build', { skip }, async (t) => {
   const { path } = makeGround(t, 0);
   mkdirSync(join(path, 'in'), { recursive: true });

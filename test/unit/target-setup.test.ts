@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import * as fs from 'node:fs';
 import { test } from 'node:test';
 import { isUnstarted } from '../../src/explore/rules/unstarted.ts';
-import { withoutWrappers } from '../../src/run/wrappers.ts';
+import { withoutWrappers } from '../../src/process/wrappers.ts';
 import { campaignHints } from '../../src/text/campaign.ts';
 import { noResult } from '../../src/work/attempt.ts';
 import { splitWords } from '../../src/words/words.ts';

@@ -1,6 +1,7 @@
 /** Warns once of each build whose file changes during the run. */
 import type { BigIntStats } from 'node:fs';
 import { cachedStatus, isUnchanged } from '../../fs/file-stamp.ts';
+import { withoutWrappers } from '../../process/wrappers.ts';
 import type { CoverageBuild } from '../../records/exploration/options.ts';
 import { bytesOfText } from '../../words/bytes.ts';
 import { printable } from '../../words/words.ts';
@@ -16,8 +17,10 @@ export class BuildWatch {
 
   constructor(build: CoverageBuild | null, warn: (text: string) => void) {
     this.#warn = warn;
-    for (const path of [build?.argv[0], build?.sanitizerArgv?.[0]])
+    for (const argv of [build?.argv, build?.sanitizerArgv]) {
+      const [path] = withoutWrappers(argv ?? []);
       if (path !== undefined) this.#versions.set(path, cachedStatus(bytesOfText(path)));
+    }
   }
 
   checkIfDue(): void {

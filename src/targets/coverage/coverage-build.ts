@@ -9,6 +9,7 @@ import { FlockstepError } from '../../records/errors.ts';
 import { hasRawBytes } from '../../words/bytes.ts';
 import { locateHere, locateProgram } from '../../process/locate-program.ts';
 import { killMarked } from '../../process/process-group.ts';
+import { withoutWrappers } from '../../process/wrappers.ts';
 import { crashVariables } from '../crashes/sanitizer-options.ts';
 import { harnessOf, impliedVariables, standaloneDriverWords } from './harness.ts';
 import { withScratch } from './scratch.ts';
@@ -55,6 +56,10 @@ export const anchoredWords = (words: readonly string[]): string[] =>
 export const portableWords = (words: readonly string[]): string[] =>
   words.map((word) => word.replace(/^\/.*\//, '/'));
 
+/** The program whose content identifies the build, also behind a wrapper such as `timeout`. */
+export const targetFileOf = (file: string, words: readonly string[]): string =>
+  locateHere(withoutWrappers([file, ...words])[0] ?? file).file ?? file;
+
 /** Throws E_USAGE unless `afl-showmap` gets coverage from the program. */
 export const openCoverageBuild = async (
   [program = '', ...words]: readonly string[],
@@ -66,7 +71,8 @@ export const openCoverageBuild = async (
   if (located.file === null) return refuse(located.refusal);
   const missing = locateHere(SHOWMAP).refusal;
   if (missing !== null) refuse(`${missing}; it comes with AFL++`);
-  const found = await hashFile(located.file, { maxBytes: Number.MAX_SAFE_INTEGER, follow: true });
+  const target = targetFileOf(located.file, words);
+  const found = await hashFile(target, { maxBytes: Number.MAX_SAFE_INTEGER, follow: true });
   if (found.kind !== 'content') return refuse(`${program} ${found.text}`);
   const portable = portableWords(words);
   const named = extension === undefined ? {} : { extension };

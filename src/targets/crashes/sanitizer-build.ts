@@ -5,9 +5,15 @@ import { hashFile } from '../../fs/content.ts';
 import type { CoverageBuild } from '../../records/exploration/options.ts';
 import { FlockstepError, messageOf } from '../../records/errors.ts';
 import { printable } from '../../words/words.ts';
-import { absolute, anchoredWords, portableWords } from '../coverage/coverage-build.ts';
+import {
+  absolute,
+  anchoredWords,
+  portableWords,
+  targetFileOf,
+} from '../coverage/coverage-build.ts';
 import { withScratch } from '../coverage/scratch.ts';
 import { locateProgram } from '../../process/locate-program.ts';
+import { withoutWrappers } from '../../process/wrappers.ts';
 import { Processes } from './processes.ts';
 import { Target } from './target.ts';
 
@@ -39,9 +45,10 @@ export const withSanitizerBuild = async (
 ): Promise<CoverageBuild> => {
   const located = locateProgram(program, process.env['PATH']);
   if (located.file === null) return refuse(located.refusal);
-  const found = await hashFile(located.file, { maxBytes: Number.MAX_SAFE_INTEGER, follow: true });
+  const target = targetFileOf(located.file, words);
+  const found = await hashFile(target, { maxBytes: Number.MAX_SAFE_INTEGER, follow: true });
   if (found.kind !== 'content') return refuse(`${program} ${found.text}`);
-  const own = words.length > 0 ? anchoredWords(words) : coverage.argv.slice(1);
+  const own = words.length > 0 ? anchoredWords(words) : withoutWrappers(coverage.argv).slice(1);
   // The first part has the corpus measured again if an earlier release has kept it without this build.
   const parts = ['kept inputs', coverage.digest, found.sha256, portableWords(words)];
   const build = {

@@ -1,6 +1,6 @@
 /** Finds the target in a command such as `timeout 90 ./app {}`. */
 import { basename } from 'node:path';
-import { locateHere } from '../process/locate-program.ts';
+import { locateHere } from './locate-program.ts';
 
 /** Programs that take options of their own, and then a program with its arguments. */
 const WRAPPERS = [
