@@ -1181,8 +1181,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'api/passed-groups.ts',
     text: 'round.sha256 === sha256',
     replacement: 'false',
-    tests: ['unit/multiplied-sources'],
-    pattern: /goes on doing so/,
+    tests: ['process/passed-groups'],
   },
   {
     name: 'list-with-brackets-is-a-sample-sheet',
