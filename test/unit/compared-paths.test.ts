@@ -211,11 +211,10 @@ test('a directory that all items name is looked up once, however many other path
   for (let at = 0; at < 600; at += 1) await run(`${at}.fq`);
   assert.equal(mock.calls.filter((call) => call.arguments[0] === 'db').length, 1);
   const { differing } = new PathComparison();
-  for (const paths of last.values()) {
-    assert.deepEqual(await differing(paths), []);
-    // A second listing would show this.
-    edit('db/x');
-  }
+  await differing(last.get('0.fq') ?? []);
+  // A second listing would show this.
+  edit('db/x');
+  for (const paths of last.values()) assert.deepEqual(await differing(paths), []);
 });
 
 test('a write to a common directory casts no doubt on the attempts of a later round', () => {
@@ -226,6 +225,16 @@ test('a write to a common directory casts no doubt on the attempts of a later ro
     [1, 2, 3].map((round) => rule.judge(read, true, round)),
     ['doubted', 'doubted', 'edited'],
   );
+});
+
+test('a common file stays in doubt while a command without a record may have written it', () => {
+  const log = { name: 'log', during: 'changed', file: { bytes: 1, modifiedNs: '1' } } as const;
+  const verdicts = [true, false].map((isUnfinished) => {
+    const rule = new PathRule(() => isUnfinished);
+    rule.noteWrites([log], [log]);
+    return rule.judge(log, true);
+  });
+  assert.deepEqual(verdicts, ['doubted', 'edited']);
 });
 
 test('a declaration ends a doubt however either path is spelled', () => {

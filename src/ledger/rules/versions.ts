@@ -64,6 +64,7 @@ const isWithin = (paths: ReadonlySet<string>, name: string): boolean => {
 
 /** Judges the paths of a job. Call `noteWrites` for all attempts, then `noteReads`, and then `judge`. */
 export class PathRule {
+  private readonly isUnfinished: () => boolean;
   private readonly created = new Set<string>();
   private readonly createdPlaces = new Set<string>();
   /** Those among them that lie in an item's directory, so that all below them is output too. */
@@ -78,6 +79,11 @@ export class PathRule {
 
   /** False while no path has changed under a command, so that `noteReads` would decide nothing. */
   needsReads = false;
+
+  /** `isUnfinished` says whether a command has started that has left no record of its paths. */
+  constructor(isUnfinished = (): boolean => false) {
+    this.isUnfinished = isUnfinished;
+  }
 
   /** `differing` is null if the item has had a later attempt, or has run another command. */
   noteWrites(
@@ -94,7 +100,10 @@ export class PathRule {
         if (paths.some((each) => each.directory && name.startsWith(`${each.name}/`)))
           this.createdMembers.add(place);
       }
-      if (during === 'changed' && !differing.includes(path)) this.asLeft.add(name);
+      // A command that still runs, or was killed, may have written a common file too.
+      const isAsLeft = (): boolean =>
+        !differing.includes(path) || (place === undefined && this.isUnfinished());
+      if (during === 'changed' && isAsLeft()) this.asLeft.add(name);
       this.needsReads ||= during === 'changed';
       this.written.set(name, null);
       if (path.directory !== undefined)

@@ -131,6 +131,13 @@ const exemptIn = (
     kind === 'own' ? exemptBy(absolute(path), recorded, absolute) : [absolute(path)],
   );
 
+/** An item that is set aside counts too, because a run compares before it selects. */
+const hasUnfinished = ({ items }: ShardState): boolean => {
+  for (const [, { phase, grants }] of items.started())
+    if ((phase === 'pending' || phase === 'leased') && grants > 0) return true;
+  return false;
+};
+
 /** Has only the items for which the round alone would decide wrongly, or say too little. */
 export const readVerdicts = async (
   ports: Ports,
@@ -146,7 +153,8 @@ export const readVerdicts = async (
   const { programs = last.programs } = now;
   const isRebuilt = editedPrograms(last.programs, programs).length > 0;
   if (!isRebuilt && !(await isMarked(ports, first.epoch))) return verdicts;
-  const rule = new PathRule();
+  let isUnfinished: boolean | undefined;
+  const rule = new PathRule(() => (isUnfinished ??= states.some(hasUnfinished)));
   const open = new Map<string, Open>();
   const roundOf = ({ state }: FoundEnding): typeof last | null => {
     const round = rounds[(state?.round ?? 0) - 1];
