@@ -49,7 +49,8 @@ export const noticeOfUnnamed = (
   });
   const isPassed = 'argv' in expansion && expansion.argv.join().includes(markOf(column));
   const isNumbered = /^\d+$/.test(column);
-  const lack = `the command has no ${others === 'results' && isNumbered ? 'placeholder' : `{${column}}`} for the values of :::`;
+  const missing = others === 'results' && isNumbered ? 'placeholder' : `{${column}}`;
+  const lack = `the command has no ${missing} for the values of :::`;
   // Such a line may be meant for a script that hands its arguments to GNU parallel.
   const other = others === 'results' || !isNumbered ? '' : `; ${HOW_TO_PASS}`;
   if (isPassed) {

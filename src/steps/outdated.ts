@@ -91,18 +91,17 @@ const outdatedIn = async (earlier: NamedJob, checksInputs: boolean): Promise<Not
   const input = hasFiles ? await editedInput(job) : null;
   if (input !== null) reasons.push(`${input} has changed`);
   const outdated = [...(await changedTables(job)), ...(await changedShared(job)), ...reasons];
-  const doubts = doubtsTexts(
-    { ...states.doubts(), unlisted: [] },
-    `the line that ran ${earlier.name}`,
-  );
+  const { doubted, gone } = states.doubts();
+  const [step, line] = [`the earlier step ${earlier.name}`, `the line that ran ${earlier.name}`];
+  const doubts = [
+    ...doubtsTexts({ doubted, unlisted: [], gone: [] }, line).map((text) => `${step} is ${text}`),
+    ...doubtsTexts({ doubted: [], unlisted: [], gone }).map(
+      (text) => `${step} has read what is now ${text}`,
+    ),
+  ];
   return [
-    ...outdated.map((reason) => ({
-      text: `the earlier step ${earlier.name} is outdated: ${reason}`,
-    })),
-    ...doubts.map((text) => ({
-      text: `the earlier step ${earlier.name} is ${text}`,
-      isDoubt: true as const,
-    })),
+    ...outdated.map((reason) => ({ text: `${step} is outdated: ${reason}` })),
+    ...doubts.map((text) => ({ text, isDoubt: true as const })),
   ];
 };
 
