@@ -5,11 +5,13 @@
  */
 import { hasSpool, type Attempt, type CommitPath } from '../commit/commit.ts';
 import { FlockstepError, NO_SPACE_ERRNOS, boundedText } from '../records/errors.ts';
-import type { FailureCause, Interruption } from '../records/items/item.ts';
+import type { FailureCause, Interruption, MadePath } from '../records/items/item.ts';
 import { isMapCall } from '../records/items/map-call.ts';
 import { REPLACED } from '../ledger/rules/lease.ts';
 import type { NewItem } from '../ledger/rules/requests.ts';
 import { isFaultInjected } from '../records/fault-points.ts';
+import { DIRECTORY_NAMES_MAX } from '../records/limits.ts';
+import { escapeRawBytes } from '../words/bytes.ts';
 import { STAGE_DIRECTORY } from '../records/output-layout.ts';
 import type { FoundInput, MissingContent } from '../ports/inputs.ts';
 import type { Inventory, OutputFile } from '../ports/results.ts';
@@ -68,6 +70,7 @@ export class AttemptOutcome {
   private readonly parts: Parts;
   /** The items that have lost a stage on this master. */
   private readonly lostStages = new Set<string>();
+  private hasWarnedOfUnlisted = false;
 
   constructor(context: WorkContext, parts: Parts) {
     this.context = context;
@@ -119,8 +122,10 @@ export class AttemptOutcome {
     if (reason === null && findMade !== undefined) {
       const found = await findMade();
       if ('failure' in found) reason = found.failure;
-      else if (found.made.length > 0)
+      else if (found.made.length > 0) {
         result = { ...result, versions: { ...result.versions, ...found } };
+        this.warnOfUnlisted(found.made);
+      }
     }
     if (reason !== STOPPED && NO_SPACE_ERRNOS.has(result.spoolErrno ?? ''))
       return this.stopForSpace(
@@ -166,6 +171,16 @@ export class AttemptOutcome {
     if (!this.parts.needsOut || (await this.isStageLost(lease)))
       return this.runAgain(lease, result);
     return this.fail(lease, outcome.changed, { final: false, result });
+  }
+
+  private warnOfUnlisted(made: readonly MadePath[]): void {
+    const large = made.find(({ directory }) => directory?.unlisted === true);
+    if (large === undefined || this.hasWarnedOfUnlisted) return;
+    this.hasWarnedOfUnlisted = true;
+    this.context.warn?.(
+      `${escapeRawBytes(large.name)} (--makes) has more than ${DIRECTORY_NAMES_MAX} names, so only ` +
+        'its removal is noticed; declare the files in it that matter too',
+    );
   }
 
   private async isStageLost({ item, token }: Lease): Promise<boolean> {

@@ -103,6 +103,14 @@ test('a declared directory is lost with a file below it, and a later step runs a
   assert.deepEqual(shell.lines('all.txt'), ['a', 'b']);
 });
 
+test('a declared directory that is too large to compare is named', async (context) => {
+  const shell = new Shell(context);
+  shell.write('sheet.csv', 'sample\na\n');
+  const line = 'run --table sheet.csv --makes runs/{sample}';
+  const script = 'mkdir runs/{sample}; cd runs/{sample}; seq 1001 | xargs touch';
+  assert.match((await shell.expect(0, line, script)).stderr, /runs\/a \(--makes\) has more than/);
+});
+
 test('two items cannot declare one path, whichever masters would read them', async (context) => {
   const shell = new Shell(context);
   for (const name of ['a.gif', 'a.png', 'a.tif']) shell.write(`photos/${name}`, name);
