@@ -34,6 +34,8 @@ const metricsOf = ({ events }: Started) => {
 const options = { renewIntervalMs: 200, memberTtlMs: 3_000, feedback: false };
 /** T = min(cluster timeout, lease TTL / 3). */
 const TIMEOUT_MS = 1_000;
+/** That of simulated masters. */
+const CLUSTER_TIMEOUT_MS = 20_000;
 
 test('the proof is renewed while commands run; every master counts the same generations', async () => {
   await simulate({ seed: 5, clients: 3 }, async (world) => {
@@ -174,7 +176,10 @@ for (const [name, mode, text] of FAULTS) {
       );
       assert.equal(first?.failures, 1);
       // The others hear of it with a heartbeat, before and after the view changes.
-      const boundMs = options.renewIntervalMs * 1.1 + TIMEOUT_MS + 2_500;
+      const hearingMs = options.renewIntervalMs * 1.1 + TIMEOUT_MS + 2_500;
+      // A master whose lock call hangs may seem silent. Then the first proof of a new view fails.
+      const hasNewView = masters[0]?.events.some((each) => each.kind === 'view' && each.view > 1);
+      const boundMs = hearingMs + (mode === 'hang' && hasNewView ? CLUSTER_TIMEOUT_MS : 0);
       assert.ok(endedAtMs - breakAtMs <= boundMs, `${endedAtMs - breakAtMs} ms, bound ${boundMs}`);
     });
   });
