@@ -9,7 +9,7 @@ import {
 import { OPEN_OPTIONS, openJob } from '../api/job/open.ts';
 import type { Job, SubmitOptions } from '../api/job/types.ts';
 import { withMeaningOfGroups } from '../api/passed-groups.ts';
-import { exactEnvironment } from '../process/raw-bytes.ts';
+import { exactEnvironment, workingDirectory } from '../process/raw-bytes.ts';
 import { FlockstepError, isFlockstepError, messageOf, refuseUsage } from '../records/errors.ts';
 import { printable } from '../words/words.ts';
 import { readSpec } from '../options/parse.ts';
@@ -63,16 +63,18 @@ const specOf = (options: SubmitOptions, { paths, values }: GivenSources): JobSpe
 export const submit = async (options: SubmitOptions): Promise<Job> => {
   checkOptionNames(options, OPTIONS);
   const sources = sourcesOf(options);
+  const [directory, variables] = [workingDirectory(), exactEnvironment()];
+  const output = resolve(options.output);
   const { parsed, warnings } = await withMeaningOfGroups(
-    readSpec('submit', specOf(options, sources), exactEnvironment()),
+    readSpec('submit', specOf(options, sources), variables),
   );
   if (parsed.values['dry-run'] === true)
     refuseUsage('FLOCKSTEP_DRY_RUN is set, so nothing is submitted');
-  const output = resolve(options.output);
   const lines = [...warnings, ...unusedOptions(parsed)].map((text) => `warning: ${text}`);
   const warn = (text: string): void => void lines.push(text);
   try {
-    await submitOrder(await orderOf(parsed, { warn, standardInput: sources.list }));
+    const submitter = { warn, standardInput: sources.list, directory, variables };
+    await submitOrder(await orderOf(parsed, submitter));
   } catch (cause) {
     if (isFlockstepError(cause)) throw cause;
     throw new FlockstepError('E_INVARIANT', `unexpected: ${messageOf(cause)}`, { cause });

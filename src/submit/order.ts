@@ -30,6 +30,9 @@ const ANY_HOST = { processors: Infinity, memory: Infinity, devices: Infinity, ma
 
 /** The command line, or a program that uses the library. */
 export interface Submitter {
+  /** As they were at a program's call, which may have changed them since. Default: the present ones. */
+  readonly directory?: string;
+  readonly variables?: NodeJS.ProcessEnv;
   /** Gets each line for people. */
   readonly warn: (text: string) => void;
   /** Replaces the standard input of this process. */
@@ -79,14 +82,13 @@ const settingsOfNode = (parsed: Parsed, directory: string): Promise<Settings> =>
 /** Throws E_USAGE. */
 export const orderOf = async (
   parsed: Parsed,
-  { warn, standardInput }: Submitter,
+  { warn, standardInput, directory = workingDirectory(), variables }: Submitter,
 ): Promise<Order> => {
   const { values } = parsed;
   if (values['fail-fast'] === true)
     throw new FlockstepError('E_USAGE', '--fail-fast does not fit submit, whose nodes come and go');
   requestedOutput({ ...values, json: false }, false);
-  const directory = workingDirectory();
-  const environment = { ...exactEnvironment(), PWD: directory };
+  const environment = { ...(variables ?? exactEnvironment()), PWD: directory };
   const explored = await settingsOfNode(parsed, directory);
   if (explored.exportTo !== null) checkExport(explored.exportTo, explored);
   const say = explored.quiet ? () => undefined : warn;
