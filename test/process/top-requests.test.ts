@@ -100,7 +100,8 @@ test(
       `${ITEMS} items, ${MASTERS} masters: status ${once.requests} requests (${once.polls} polls in ${watchedSeconds} s, ${once.calls} calls); ` +
         `top ${each.toFixed(1)} requests a second (${(later.calls / seconds).toFixed(1)} calls)`,
     );
-    assert.ok(once.requests - once.polls <= 37, 'status');
+    // Four of them renew the names of the job's two directories (fs/name-cache.ts).
+    assert.ok(once.requests - once.polls <= 41, 'status');
     // It polls until a heartbeat comes: root alone for a second, and then all masters.
     const watched = watchedSeconds < 1 ? 1 : MASTERS;
     assert.ok(once.polls <= watched * (12 + 8 * watchedSeconds), 'the polls of status');
