@@ -8,9 +8,10 @@
  */
 import { createReadStream, writeFileSync } from 'node:fs';
 import { unlink } from 'node:fs/promises';
+import { resolve } from 'node:path';
 import { FlockstepError, storeError, refuseUsage } from '../records/errors.ts';
+import { RealDirectory } from '../fs/directory.ts';
 import { LockProcess } from '../fs/locks/lock-process.ts';
-import { openCoordinationForReading } from '../fs/open.ts';
 import { plural, printable, shellWords } from '../words/words.ts';
 import type { Told } from '../records/generated/told.ts';
 import type { FlagValues } from '../options/flags.ts';
@@ -129,7 +130,8 @@ export class Outputs {
     const { dir, master } = this.context;
     const locks = new LockProcess({ root: dir, callTimeoutMs: master.clusterTimeoutMs });
     const ports = {
-      directory: openCoordinationForReading(dir),
+      // The master has checked the directory. A file call here would be outside every retry.
+      directory: new RealDirectory(resolve(dir)),
       locks: locksOfKind(locks, () => this.lock ?? first),
     };
     this.joblog.begin(new JoblogLock(ports, epoch, master.memberTtlMs));
